@@ -68,7 +68,8 @@ public interface StatementExecutor {
       SessionContext context,
       MemoryBudget memory);
 
-  /// Like {@link #evaluate}, for many rows of parameters. Also returns null if a row fails.
+  /// Like {@link #evaluate}, for many rows of parameters, and also for a query that reads by keys.
+  /// Returns null if a row fails.
   default @Nullable Vector evaluateAll(
       Prepared prepared, Batch parameters, SessionContext context, MemoryBudget memory) {
     return null;

@@ -20,8 +20,19 @@ public final class CorrelationRewriter {
   private final IdentityHashMap<CommonTable.Definition, CommonTable.Definition> tables =
       new IdentityHashMap<>();
 
+  private boolean visitsUncorrelated;
+
   private CorrelationRewriter(Replacer replacer) {
     this.replacer = replacer;
+  }
+
+  /// Rewrites all parts of an expression, so that they can become correlated. Returns null if it
+  /// has a common table expression, whose references may be at several levels.
+  public static @Nullable BoundExpression correlate(BoundExpression expression, Replacer replacer) {
+    var rewriter = new CorrelationRewriter(replacer);
+    rewriter.visitsUncorrelated = true;
+    BoundExpression rewritten = rewriter.expression(expression, 0);
+    return rewriter.tables.isEmpty() ? rewritten : null;
   }
 
   public static BoundExpression.Subquery rewrite(
@@ -89,7 +100,7 @@ public final class CorrelationRewriter {
   }
 
   private BoundQuery query(BoundQuery query, int levels) {
-    if (!OuterReferences.in(query, levels - 1)) {
+    if (!visitsUncorrelated && !OuterReferences.in(query, levels - 1)) {
       return query;
     }
     return switch (query) {

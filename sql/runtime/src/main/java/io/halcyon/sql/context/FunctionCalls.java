@@ -24,8 +24,8 @@ public interface FunctionCalls {
       @Nullable TriggerContext triggerContext);
 
   /// Returns a function's values for many rows at once. Returns null if it must be {@linkplain
-  /// #call called} for each: its body is more than an expression of its arguments, or a row fails.
-  /// The statement has just called it with these types.
+  /// #call called} for each: its body is more than an expression or a query by keys, or a row
+  /// fails. The statement has just called it with these types.
   @Nullable Vector callForAll(int function, List<SqlType> types, Batch arguments);
 
   /// Returns the context in which an index or a partition key calls user-defined functions. There

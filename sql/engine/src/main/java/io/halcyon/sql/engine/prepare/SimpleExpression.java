@@ -63,7 +63,7 @@ public final class SimpleExpression {
     }
   }
 
-  private static BoundQuery withoutIdleLimit(BoundQuery query) {
+  static BoundQuery withoutIdleLimit(BoundQuery query) {
     return query instanceof BoundQuery.Limit(var input, var count, var offset)
             && offset == null
             && count != null

@@ -82,7 +82,7 @@ record DistributedFunctionCalls(AttachedStatement statement, DistributedSessionS
       return null;
     }
     Routine routine = transaction.snapshot().routines().of(function).taking(types);
-    if (routine.reach() != Reach.NONE) {
+    if (routine.reach() == Reach.WRITES) {
       return null;
     }
     statement.privileges().require(Privilege.EXECUTE, function);

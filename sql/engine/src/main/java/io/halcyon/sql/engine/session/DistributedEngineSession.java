@@ -13,6 +13,7 @@ import io.halcyon.sql.engine.dml.BatchedUpdates;
 import io.halcyon.sql.engine.dml.BlindWritePlanner;
 import io.halcyon.sql.engine.dml.TableSink;
 import io.halcyon.sql.engine.maintenance.AnalyzeRunner;
+import io.halcyon.sql.engine.prepare.BatchedQuery;
 import io.halcyon.sql.engine.prepare.PreparedStatement;
 import io.halcyon.sql.engine.prepare.SimpleExpression;
 import io.halcyon.sql.engine.schemachange.Backfills;
@@ -26,6 +27,8 @@ import io.halcyon.sql.engine.transaction.ModificationCounts;
 import io.halcyon.sql.engine.transaction.StatementStack;
 import io.halcyon.sql.engine.transaction.TemporaryTables;
 import io.halcyon.sql.engine.transaction.TransactionFactory;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.monitor.LocalStatistics;
@@ -44,6 +47,7 @@ import io.halcyon.sql.storage.TransactionOptions.Scope;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -225,10 +229,37 @@ public final class DistributedEngineSession implements EngineSession {
   @Override
   public @Nullable Vector evaluateAll(
       Prepared prepared, Batch parameters, SessionContext context, MemoryBudget memory) {
-    return withoutStatement(
-        (CachedStatement) prepared,
-        context,
-        (simple, attached) -> simple.evaluateAll(attached, parameters, memory));
+    CachedStatement cached = (CachedStatement) prepared;
+    PreparedStatement batched = BatchedQuery.of(cached.latest(), parameters);
+    return batched != null
+        ? queryAll(new CachedStatement(batched), parameters, context, memory)
+        : withoutStatement(
+            cached,
+            context,
+            (simple, attached) -> simple.evaluateAll(attached, parameters, memory));
+  }
+
+  /// Returns the values of a {@link BatchedQuery}; null after an error that single calls may avoid,
+  /// or must raise for the right row.
+  private @Nullable Vector queryAll(
+      CachedStatement query, Batch parameters, SessionContext context, MemoryBudget memory) {
+    List<Batch> values = new ArrayList<>();
+    try (Rows rows = execute(query, parameters.row(0), context)) {
+      // A newer catalog has bound the single query again.
+      if (!query.hasOriginalBinding()) {
+        return null;
+      }
+      for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
+        memory.reserve(batch);
+        values.add(batch);
+      }
+    } catch (SqlError e) {
+      if (BatchedQuery.mayBeAvoidable(e)) {
+        return null;
+      }
+      throw e;
+    }
+    return Batches.concat(values, query.columns()).columns().getFirst();
   }
 
   /// Evaluates a current binding that needs no snapshot, no locks and no newer catalog. Returns

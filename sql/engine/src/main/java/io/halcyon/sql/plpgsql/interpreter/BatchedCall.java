@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Evaluates a function whose body is one expression over vectors of arguments
+/// Evaluates a function whose body is one expression or query over vectors of arguments
 /// (docs/internals/sql-execution.md#functions). Owned by the session's thread.
 ///
 /// @param sqlExecutor has the function's parameters in scope

@@ -4,9 +4,11 @@ import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.core.memory.MemoryReservation;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.settings.ParsedSettings;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.ReusableBinding;
 import io.halcyon.sql.statement.TypedValue;
@@ -26,7 +28,31 @@ public final class RoutineStatementCache {
   /// @param rowsMax the limit of a query that has none; 0 for all rows
   /// @param variant tells the bindings of one statement apart
   /// @param collation that of a declared parameter
-  private record Key(Statement statement, int rowsMax, int variant, @Nullable Collation collation) {
+  /// @param path with `identities`, keeps the callers of a function from evicting each other's
+  ///   bindings of it
+  private record Key(
+      Statement statement,
+      int rowsMax,
+      int variant,
+      @Nullable Collation collation,
+      List<String> path,
+      SecurityContext identities) {
+    static Key of(
+        RoutineHost session,
+        Statement statement,
+        int rowsMax,
+        int variant,
+        @Nullable Collation collation) {
+      ParsedSettings settings = session.settings().parsed();
+      return new Key(
+          statement,
+          rowsMax,
+          variant,
+          collation,
+          settings.searchPath(),
+          settings.securityContext());
+    }
+
     @Override
     @SuppressWarnings("ReferenceEquality") // the same text may be in bodies of different functions
     public boolean equals(@Nullable Object other) {
@@ -34,12 +60,17 @@ public final class RoutineStatementCache {
           && key.statement == statement
           && key.rowsMax == rowsMax
           && key.variant == variant
-          && Objects.equals(key.collation, collation);
+          && Objects.equals(key.collation, collation)
+          && key.path.equals(path)
+          && key.identities.equals(identities);
     }
 
     @Override
     public int hashCode() {
-      return System.identityHashCode(statement) + rowsMax + 31 * variant;
+      return System.identityHashCode(statement)
+          + rowsMax
+          + 31 * variant
+          + identities.user().hashCode();
     }
   }
 
@@ -97,7 +128,7 @@ public final class RoutineStatementCache {
   /// @param rowsMax the limit of a query that has none; 0 for all rows
   @Nullable Bound bind(RoutineHost session, Statement statement, int rowsMax, Variables variables) {
     for (int variant = 0; ; variant++) {
-      Key key = new Key(statement, rowsMax, variant, null);
+      Key key = Key.of(session, statement, rowsMax, variant, null);
       Entry entry = entries.get(key);
       if (entry == null || entry.references.isIncomplete()) {
         entry = add(key, List.of(), variables);
@@ -141,7 +172,8 @@ public final class RoutineStatementCache {
   /// Binds a query that names no variable and has one parameter. Its OID and its collation must
   /// determine its type.
   Bound bind(RoutineHost session, Statement query, TypedValue parameter, Variables variables) {
-    Key key = new Key(query, 0, parameter.type().declaredOid(), parameter.type().collation());
+    Key key =
+        Key.of(session, query, 0, parameter.type().declaredOid(), parameter.type().collation());
     Entry entry = entries.get(key);
     entry = entry == null ? add(key, List.of(parameter.type()), variables) : entry;
     SessionContext context = session.context();

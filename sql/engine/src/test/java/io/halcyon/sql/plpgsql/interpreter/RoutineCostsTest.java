@@ -1,6 +1,7 @@
 package io.halcyon.sql.plpgsql.interpreter;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.testing.Eventually;
@@ -8,6 +9,7 @@ import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.engine.EngineConfig;
 import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.SessionRunner;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -17,6 +19,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What routines keep between their statements and calls, and the changes that they still notice.
@@ -245,6 +248,85 @@ class RoutineCostsTest {
     String inline = called.replace("f(a, b)", "case when a = 3 then b else b || 60 / (a - 3) end");
     assertThat(sql.run(called)).isEqualTo(sql.run(inline));
     assertThat(bytesOf(called)).isLessThan(2 * bytesOf(inline));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"set search_path = public, pg_temp", "security definer"})
+  void callersWithOtherSettingsKeepTheirOwnBindings(String option) {
+    setup.run(
+        """
+        create function plain(a int) returns int language plpgsql as 'begin return a + 1; end';
+        create function caller(a int) returns int language plpgsql %s as 'begin return plain(a); end'
+        """
+            .formatted(option));
+    long before = CompiledExpression.compilations();
+
+    sql.run("do 'declare n int; begin for i in 1..200 loop n = plain(caller(i)); end loop; end'");
+
+    assertThat(CompiledExpression.compilations() - before).isLessThan(50);
+  }
+
+  private void createItems() {
+    setup.run(
+        """
+        create table item (id int primary key, owner int, n int, tag text);
+        create index on item (owner);
+        insert into item select i, i % 90, i % 7, 't' || i % 2 from generate_series(1, 900) i;
+        analyze item
+        """);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          sql     | select n from item where id = a                                      | true
+          sql     | select coalesce(sum(n), -1)::int from item where owner = $1 and tag > b | true
+          sql     | select id from item where owner = f.a order by n desc, id            | true
+          sql     | select count(*)::int + length(b) from item                           | true
+          plpgsql | begin return a + (select max(n) from item where owner = a); end      | true
+          sql     | select id from item where owner = a order by id limit 3              | false
+          sql     | select max(id) from item where id < a                                | false
+          sql     | with x as (select n from item where id = a) select (select n from x) | false
+          """)
+  void aQueryByKeysIsRunForWholeBatches(String language, String body, boolean batched) {
+    createItems();
+    String create = "create function %s(a int, b text) returns int stable language %s %s as $$%s$$";
+    setup.run(create.formatted("f", language, "", body));
+    // A function with settings is called for each row.
+    setup.run(create.formatted("g", language, "set timezone = 'UTC'", body.replace("f.a", "a")));
+    awaitLease();
+    sql.run("begin; delete from item where id = 37; update item set n = 99 where id = 74");
+    String query = "select %s(nullif(i * 37 %% 101, 5), 't0') from generate_series(1, 120) i";
+    storage.requests.set(0);
+    List<String> expected = sql.run(query.formatted("g"));
+    int ofSingleCalls = storage.requests.getAndSet(0);
+
+    assertThat(sql.run(query.formatted("f"))).isEqualTo(expected);
+
+    assertThat(storage.requests.get() < ofSingleCalls - 100).isEqualTo(batched);
+  }
+
+  @Test
+  void aBatchedQueryKeepsPoliciesAndTheErrorsOfSingleCalls() {
+    createItems();
+    setup.run(
+        """
+        create role clerk; grant select on item to clerk;
+        alter table item enable row level security;
+        create policy even on item using (id % 2 = 0);
+        create function f(a int) returns int stable language sql as
+          'select sum(60 / n)::int from item where id = a'
+        """);
+    sql.run("set role clerk");
+
+    assertThat(sql.run("select f(i) from generate_series(1, 7) i"))
+        .containsExactly("NULL", "30", "NULL", "15", "NULL", "10", "NULL");
+    assertThatThrownBy(() -> sql.run("select f(i) from generate_series(1, 14) i"))
+        .extracting(error -> ((SqlError) error).context())
+        .isEqualTo("SQL function \"f\" statement 1");
   }
 
   @Test
