@@ -330,6 +330,11 @@ final class SqlSessionServices
   }
 
   @Override
+  public @Nullable String unhandledErrorContext() {
+    return session.callStack().unhandledErrorContext();
+  }
+
+  @Override
   public @Nullable Vector runBodyForAll(Routine routine, Batch arguments) {
     return calling.equals(settings.parsed().securityContext())
         ? FunctionRunner.runForAll(

@@ -75,6 +75,10 @@ public interface StatementExecutor {
     return null;
   }
 
+  /// Runs the checks of keys that the inserts of routines have left for later. Call it before an
+  /// effect that their failure would not undo.
+  void flushInserts();
+
   /// Opens a memory budget for a statement that the session runs itself. The budget also reports
   /// cancellation, and the caller closes it.
   MemoryBudget memory();

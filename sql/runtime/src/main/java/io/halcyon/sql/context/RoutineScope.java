@@ -44,6 +44,10 @@ public interface RoutineScope {
   /// that PostgreSQL would compute.
   <R extends @Nullable Object> R storing(Supplier<R> work);
 
+  /// Returns the context that an error of the statement would get from the running routines; null
+  /// if there are none, or if one of them has an exception handler around the statement.
+  @Nullable String unhandledErrorContext();
+
   /// Is in no routine, and refuses to run one.
   RoutineScope NONE =
       new RoutineScope() {
@@ -55,6 +59,11 @@ public interface RoutineScope {
         @Override
         public <R extends @Nullable Object> R storing(Supplier<R> work) {
           return work.get();
+        }
+
+        @Override
+        public @Nullable String unhandledErrorContext() {
+          return null;
         }
 
         @Override

@@ -28,13 +28,20 @@ public interface TransactionAccess {
   /// Implements `pg_logical_emit_message`.
   Lsn emitMessage(boolean transactional, String prefix, Bytes content);
 
-  /// Refuses every call.
+  /// Raises the error of an earlier insert whose checks are pending. Call it before an effect that
+  /// a rollback would not undo.
+  void flushInserts();
+
+  /// Refuses every call, and has no inserts.
   TransactionAccess NONE =
       new TransactionAccess() {
         @Override
         public @Nullable Long id(boolean always) {
           throw SqlError.unsupported("a transaction ID outside of a session");
         }
+
+        @Override
+        public void flushInserts() {}
 
         @Override
         public long pinSnapshot() {

@@ -3,6 +3,7 @@ package io.halcyon.sql.encoding;
 import io.halcyon.sql.error.SqlError;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The destination to which rows and index entries are written. Owned by one thread.
@@ -10,7 +11,10 @@ public interface EntryWrites {
   /// A unique key that a row is about to claim.
   ///
   /// @param taken creates the error from the value of an entry that has the key
-  record KeyClaim(byte[] key, Function<byte[], SqlError> taken) {}
+  /// @param duplicate creates the same error without that value, and evaluates no expression; null
+  ///   if the index does not allow that
+  record KeyClaim(
+      byte[] key, Function<byte[], SqlError> taken, @Nullable Supplier<SqlError> duplicate) {}
 
   void put(byte[] key, byte[] value);
 
@@ -48,8 +52,8 @@ public interface EntryWrites {
     return RowVersions.NONE;
   }
 
-  /// Defers the check that keys are absent to commit, if possible. Returns whether it did, so that
-  /// the keys need not be read.
+  /// Defers the check that keys are absent, if possible. Returns whether it did, so that the keys
+  /// need not be read.
   default boolean tryDeferAbsenceCheck(List<KeyClaim> keys) {
     return false;
   }

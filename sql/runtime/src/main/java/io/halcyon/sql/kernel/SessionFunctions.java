@@ -203,6 +203,7 @@ final class SessionFunctions {
     if (!(session.random() instanceof SessionRandom random)) {
       throw SqlError.unsupported("setseed outside of a session");
     }
+    session.services().transaction().flushInserts();
     random.seed(seed);
     return "";
   }

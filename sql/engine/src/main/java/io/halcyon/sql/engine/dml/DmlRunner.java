@@ -114,6 +114,8 @@ final class DmlRunner {
     triggers().fireBeforeStatement(table, Event.INSERT, Set.of());
     if (upsert != null) {
       upsert.begin();
+    } else {
+      transaction.tableModifier().checkLater(transaction.pendingInserts());
     }
     PartitionedUpsert routed =
         upsert != null && table.partitioned()

@@ -44,27 +44,31 @@ public final class SequenceReservations {
   /// Returns the next values.
   ///
   /// @param observed null if the caller may observe other transactions at any time
+  /// @param beforeRequest runs before a sequence without a cache advances; may throw
   /// @param waiting as in {@link Sequences#next}
   /// @param drawn as in {@link Sequences#next}
   long[] next(
       SequenceDescriptor sequence,
       int count,
       @Nullable ObservedState observed,
+      Runnable beforeRequest,
       Runnable waiting,
       LongConsumer drawn) {
     if (count > 1 || !Objects.equals(observed, observedAtReservation)) {
       returnUnused();
       observedAtReservation = observed;
     }
-    if (observed == null || count > 1 || sequence.cache() > 1) {
+    if (sequence.cache() > 1) {
       return sequences.next(sequence, count, waiting, drawn);
     }
     Use use = uses.computeIfAbsent(sequence, _ -> new Use());
-    if (++use.calls <= CALLS_MIN) {
+    if (observed == null || count > 1 || ++use.calls <= CALLS_MIN) {
+      beforeRequest.run();
       return sequences.next(sequence, count, waiting, drawn);
     }
     Sequences.ValueRange reservation = use.reservation;
     if (reservation == null || reservation.isEmpty()) {
+      beforeRequest.run();
       reservation = sequences.reserve(sequence, Math.min(RESERVATION_MAX, 2 * use.calls));
       use.reservation = reservation;
     }

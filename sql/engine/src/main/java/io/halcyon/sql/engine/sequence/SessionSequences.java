@@ -74,6 +74,7 @@ public final class SessionSequences {
 
   /// @param changes tests whether the current statement modifies a table
   /// @param observed as in {@link SequenceReservations#next}
+  /// @param beforeRequest as in {@link SequenceReservations#next}
   public long[] next(
       CatalogSnapshot catalog,
       long oid,
@@ -81,7 +82,8 @@ public final class SessionSequences {
       @Nullable PrivilegeChecker privileges,
       IntPredicate changes,
       @Nullable ObservedState observed,
-      RecordedInputs inputs) {
+      RecordedInputs inputs,
+      Runnable beforeRequest) {
     SequenceDescriptor sequence = sequence(catalog, oid);
     // An identity column needs only the privilege to write the column, which may be that of a
     // view's owner.
@@ -100,7 +102,7 @@ public final class SessionSequences {
             sequence,
             count,
             value -> order.mayReuse(sequence, value),
-            more -> reservations.next(sequence, more, observed, waiting, drawn));
+            more -> reservations.next(sequence, more, observed, beforeRequest, waiting, drawn));
     order.onDraw(sequence, values, explicit);
     drawn.accept(values[count - 1]);
     return values;

@@ -113,6 +113,13 @@ final class AttachedStatement {
     }
   }
 
+  /// See {@link io.halcyon.sql.context.TransactionAccess#flushInserts}.
+  void flushInserts() {
+    if (transaction != null) {
+      transaction.pendingInserts().flush();
+    }
+  }
+
   void requireNotCancelled() {
     if (cancelled.getAsBoolean()) {
       throw SqlError.cancelled();

@@ -31,6 +31,7 @@ record DistributedClock(
 
   @Override
   public void sleep(double seconds) {
+    statement.flushInserts();
     // A replay need not wait again.
     var _ =
         statement

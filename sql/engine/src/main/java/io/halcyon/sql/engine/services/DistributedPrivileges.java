@@ -22,6 +22,7 @@ record DistributedPrivileges(AttachedStatement statement) implements UserPrivile
 
   @Override
   public void requireSignal(int processId, String owner, SessionContext session) {
+    statement.flushInserts();
     new SessionPrivileges(statement.view().snapshot(), session).requireSignal(processId, owner);
     statement.inputs().preventReplay("it has signalled a session");
   }

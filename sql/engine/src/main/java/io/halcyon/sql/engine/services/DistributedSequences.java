@@ -23,7 +23,8 @@ record DistributedSequences(
         statement.privileges(),
         table -> transaction != null && transaction.statementStack().modifies(table),
         transaction == null ? null : transaction.observedState(),
-        statement.inputs());
+        statement.inputs(),
+        statement::flushInserts);
   }
 
   @Override
@@ -38,6 +39,7 @@ record DistributedSequences(
 
   @Override
   public void setValue(long oid, long value, boolean called) {
+    statement.flushInserts();
     statement.inputs().preventReplay("it has called setval");
     sequences.set(
         lockSequence(oid), oid, new SequencePosition(value, called), statement.privileges());
@@ -45,6 +47,7 @@ record DistributedSequences(
 
   @Override
   public SequencePosition position(long oid) {
+    statement.flushInserts();
     return sequences.position(statement.view().snapshot(), oid);
   }
 

@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.services;
 
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -43,8 +44,10 @@ import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.pgcatalog.deparse.DeparsedNames;
 import io.halcyon.sql.settings.FixedSettings;
 import io.halcyon.sql.storage.Storage;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Assembles the services that the engine provides to the statements of one session, and attaches
@@ -222,10 +225,23 @@ public final class DistributedSessionServices implements SessionServices, Waitin
 
   /// Returns an error without its detail if that may quote rows which the user may not read.
   public SqlError redact(SqlError error) {
-    CatalogView view = statement.lastView();
-    return view != null && ErrorRedaction.mayRevealHiddenRow(error, view, statement.privileges())
-        ? error.withDetail(null)
-        : error;
+    return statement.lastView() == null ? error : redact(error, statement.privileges());
+  }
+
+  private SqlError redact(SqlError error, PrivilegeChecker user) {
+    CatalogView view = Objects.requireNonNull(statement.lastView());
+    return ErrorRedaction.mayRevealHiddenRow(error, view, user) ? error.withDetail(null) : error;
+  }
+
+  /// Returns what gives a later error the context and the redaction of the attached statement; null
+  /// if a handler or a timeout could tell that the error is late.
+  public @Nullable UnaryOperator<SqlError> attribution() {
+    String context = routineScope().unhandledErrorContext();
+    if (context == null || timeout().lockTimeoutMillis() != 0) {
+      return null;
+    }
+    PrivilegeChecker user = statement.privileges();
+    return error -> redact(error, user).withContext(context);
   }
 
   @Override
@@ -255,6 +271,7 @@ public final class DistributedSessionServices implements SessionServices, Waitin
 
   @Override
   public NoticeSink notices() {
+    statement.flushInserts();
     return statement.session().notices();
   }
 
@@ -275,6 +292,7 @@ public final class DistributedSessionServices implements SessionServices, Waitin
 
   @Override
   public AdvisoryLocking advisoryLocks() {
+    statement.flushInserts();
     return advisoryLocks;
   }
 
@@ -305,6 +323,7 @@ public final class DistributedSessionServices implements SessionServices, Waitin
 
   @Override
   public ClusterActivity activity() {
+    statement.flushInserts();
     return activity;
   }
 

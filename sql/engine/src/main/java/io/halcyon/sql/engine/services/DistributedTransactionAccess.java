@@ -35,6 +35,11 @@ record DistributedTransactionAccess(
   }
 
   @Override
+  public void flushInserts() {
+    statement.flushInserts();
+  }
+
+  @Override
   public long pinSnapshot() {
     EngineTransaction transaction = statement.transaction();
     if (transaction == null) {
@@ -70,6 +75,7 @@ record DistributedTransactionAccess(
     if (transaction == null) {
       return TransactionAccess.NONE.emitMessage(transactional, prefix, content);
     }
+    flushInserts();
     var messages = new LogicalMessages(transaction, statement.inputs());
     var message = new ChangeRecords.Message(transactional, prefix, content);
     return transactional ? messages.emitInTransaction(message) : messages.emitNow(message);

@@ -16,6 +16,7 @@ import io.halcyon.sql.settings.SettingValues;
 import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.sql.storage.TransactionOptions.Scope;
+import io.halcyon.sql.table.write.PendingInserts;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -137,11 +138,22 @@ final class CurrentTransaction {
     if (current == null) {
       current = attempts.begin(transactions, database, ifNew, temporary, services::timeout);
       install(current);
-      current
-          .storage()
-          .lockTimeout(() -> refusesToWait() ? 1 : services.timeout().lockTimeoutMillis());
+      PendingInserts pending = current.pendingInserts();
+      current.storage().lockTimeout(() -> lockTimeoutMillis(pending));
+      // A retry must lock as early as it can, and a new snapshot must follow the earlier waits.
+      if (!ifNew.retry() && !current.hasSnapshotPerStatement()) {
+        pending.enable(services::attribution);
+      }
     }
     return current;
+  }
+
+  /// Only statements without a timeout leave pending inserts.
+  private long lockTimeoutMillis(PendingInserts pending) {
+    if (pending.isFlushing()) {
+      return 0;
+    }
+    return refusesToWait() ? 1 : services.timeout().lockTimeoutMillis();
   }
 
   /// Returns whether the attempt is a patch that depends on a start time. It does not see the row,

@@ -368,6 +368,9 @@ public final class DistributedEngineSession implements EngineSession {
   private void beginStatement(
       PreparedStatement given, EngineTransaction transaction, SessionContext context) {
     given.requireAllowedIn(transaction.statementStack());
+    if (!given.isQuery() && !given.modifiesRows()) {
+      transaction.pendingInserts().flush();
+    }
     if (!given.onlyReads()) {
       context.services().inputs().onWrite();
     }
@@ -470,6 +473,11 @@ public final class DistributedEngineSession implements EngineSession {
               .run(copy, () -> TableSink.open(transaction, table, columns, context));
       return new ScopedSink(scope, transaction.statementStack(), copy, sink);
     });
+  }
+
+  @Override
+  public void flushInserts() {
+    scope.flushInserts();
   }
 
   @Override

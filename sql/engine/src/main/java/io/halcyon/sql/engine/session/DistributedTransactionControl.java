@@ -94,6 +94,7 @@ record DistributedTransactionControl(
     if (transaction.anyDeferred()) {
       checks(transaction, sessionContext.get()).checkAllDeferred();
     }
+    transaction.pendingInserts().flush();
     openStatements.beforeCommit();
     temporary.beforeCommit(transaction);
     notifications().beforeCommit(transaction.storage(), transaction.mode().readOnly());

@@ -196,6 +196,10 @@ final class SandboxedExecutor implements StatementExecutor {
         simple.type(), simple.evaluate(withServices(context), parameters, budget).get(0));
   }
 
+  /// It runs no inserts.
+  @Override
+  public void flushInserts() {}
+
   @Override
   public MemoryBudget memory() {
     return memory.get();

@@ -58,17 +58,59 @@ public final class StatementScope {
   }
 
   /// Runs work during which the session does not wait for its client. The sequence values that it
-  /// has reserved and not used are given up when the outermost unit ends.
+  /// has reserved and not used are given up when the outermost unit ends, and its pending inserts
+  /// are flushed.
   <T> T runAsUnit(Supplier<T> work) {
     unitDepth++;
     try {
-      return work.get();
+      return unitDepth == 1 ? runAndFlush(work) : work.get();
     } finally {
       if (--unitDepth == 0 && current.isCancelled()) {
         services.reservations().discard();
       } else if (unitDepth == 0) {
         services.reservations().returnUnused();
       }
+    }
+  }
+
+  private <T> T runAndFlush(Supplier<T> work) {
+    try {
+      T result = work.get();
+      flushInserts();
+      return result;
+    } catch (SqlError e) {
+      throw earliest(e);
+    } finally {
+      EngineTransaction transaction = current.attempt();
+      if (transaction != null) {
+        transaction.pendingInserts().discard();
+      }
+    }
+  }
+
+  /// Returns the error of a pending insert, which precedes the given one, or else the given one.
+  private SqlError earliest(SqlError error) {
+    if (current.isCancelled() || (isConflict(error) && !error.isRaised())) {
+      return error;
+    }
+    try {
+      flushInserts();
+      return error;
+    } catch (SqlError e) {
+      // Any other failure may only follow from the given one.
+      return e.isOfValue() || isConflict(e) ? e : error;
+    }
+  }
+
+  private static boolean isConflict(SqlError error) {
+    return error.sqlState().startsWith("40");
+  }
+
+  /// See {@link io.halcyon.sql.statement.StatementExecutor#flushInserts}.
+  void flushInserts() {
+    EngineTransaction transaction = current.attempt();
+    if (transaction != null && !transaction.pendingInserts().isEmpty()) {
+      run(transaction.pendingInserts()::flush);
     }
   }
 }

@@ -13,6 +13,7 @@ import io.halcyon.sql.storage.StorageSnapshot;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.Traffic;
 import io.halcyon.sql.storage.WritePage;
+import io.halcyon.sql.table.write.PendingInserts;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The stored keys as a SQL transaction reaches them. Each read is followed by the check that the
 /// transaction's catalog was current at its timestamp. It knows no temporary or cached rows: take a
-/// table's rows from {@link SessionTables#storageOf}.
+/// table's rows from {@link SessionTables#storageOf}. Every call follows the {@link PendingInserts}
+/// that it could depend on.
 ///
 /// Owned by one thread at a time, except {@link #cancel}.
 final class CheckedStorage implements StorageTransaction {
@@ -31,12 +33,25 @@ final class CheckedStorage implements StorageTransaction {
   private final @Nullable StorageTransaction writable;
   private final SchemaBoundTransaction schema;
   private final CachedReads cachedReads;
+  private final PendingInserts pending = new PendingInserts(this);
 
   CheckedStorage(StorageSnapshot inner, SchemaBoundTransaction schema) {
     this.inner = inner;
     this.writable = inner instanceof StorageTransaction full ? full : null;
     this.schema = schema;
     this.cachedReads = schema.cachedReads();
+  }
+
+  PendingInserts pendingInserts() {
+    return pending;
+  }
+
+  private void write(byte[] key, byte @Nullable [] value, Runnable write) {
+    if (pending.holdsWrites()) {
+      pending.write(key, value, write);
+    } else {
+      write.run();
+    }
   }
 
   private StorageTransaction writer() {
@@ -70,16 +85,19 @@ final class CheckedStorage implements StorageTransaction {
 
   @Override
   public List<byte @Nullable []> get(List<byte[]> keys) {
+    pending.beforeRead(keys);
     return read(() -> inner.get(keys));
   }
 
   @Override
   public List<byte @Nullable []> getEntries(List<byte[]> keys, RowHint rows) {
+    pending.beforeRead(keys);
     return read(() -> inner.getEntries(keys, rows));
   }
 
   @Override
   public byte @Nullable [] getValidated(byte[] key) {
+    pending.beforeRead(List.of(key));
     byte @Nullable [] value = inner.getValidated(key);
     schema.checkCatalogAfterRead();
     return value;
@@ -87,17 +105,20 @@ final class CheckedStorage implements StorageTransaction {
 
   @Override
   public List<byte @Nullable []> peek(List<byte[]> keys) {
+    pending.beforeRead(keys);
     return read(() -> inner.peek(keys));
   }
 
   @Override
   public ScanPage scan(ScanRequest request) {
+    pending.beforeRead(request.range());
     schema.onScan(request.start());
     return read(() -> inner.scan(request));
   }
 
   @Override
   public List<RangePart> scanAll(RangesRequest request) {
+    request.ranges().forEach(pending::beforeRead);
     request.ranges().forEach(range -> schema.onScan(range.start()));
     return read(() -> inner.scanAll(request));
   }
@@ -105,6 +126,7 @@ final class CheckedStorage implements StorageTransaction {
   @Override
   public ShardScan scanAtShards(
       List<KeyRange> ranges, byte[] fragment, List<WritePage.Write> writes) {
+    ranges.forEach(pending::beforeRead);
     ranges.forEach(range -> schema.onScan(range.start()));
     var _ = schema.fixPendingSnapshot();
     ShardScan scan = inner.scanAtShards(ranges, fragment, writes);
@@ -131,6 +153,7 @@ final class CheckedStorage implements StorageTransaction {
   /// The read that follows checks the catalog.
   @Override
   public void lockFirst(byte[] key, RowLock lock) {
+    pending.flush();
     schema.onLockRequest();
     var _ = schema.fixPendingSnapshot();
     writer().lockFirst(key, lock);
@@ -138,6 +161,7 @@ final class CheckedStorage implements StorageTransaction {
 
   @Override
   public void upgradeLocks(List<byte[]> keys) {
+    pending.flush();
     if (schema.hasLocked()) {
       var _ =
           schema.waitingForLocks(() -> {
@@ -151,6 +175,7 @@ final class CheckedStorage implements StorageTransaction {
   /// must then be a serialization failure, not a unique violation.
   @Override
   public boolean assumeAbsent(List<byte[]> keys) {
+    pending.flush();
     boolean done = !schema.hasRead() && writer().assumeAbsent(keys);
     if (done) {
       schema.onBlindWrite();
@@ -160,17 +185,24 @@ final class CheckedStorage implements StorageTransaction {
 
   @Override
   public void patch(byte[] key, byte @Nullable [] patch) {
+    pending.flush();
     writer().patch(key, patch);
     schema.onBlindWrite();
   }
 
   private LockedRows locking(Supplier<LockedRows> request) {
-    schema.onLockRequest();
+    pending.flush();
+    if (pending.isFlushing()) {
+      schema.onLateLockRequest();
+    } else {
+      schema.onLockRequest();
+    }
     return schema.waitingForLocks(() -> read(request));
   }
 
   @Override
   public long commit(long notAfter) {
+    pending.flush();
     return schema.commit(notAfter);
   }
 
@@ -186,6 +218,7 @@ final class CheckedStorage implements StorageTransaction {
 
   @Override
   public void advance(long timestamp) {
+    pending.flush();
     cachedReads.advance(timestamp);
   }
 
@@ -246,27 +279,28 @@ final class CheckedStorage implements StorageTransaction {
 
   @Override
   public void put(byte[] key, byte[] value) {
-    writer().put(key, value);
+    write(key, value, () -> writer().put(key, value));
   }
 
   @Override
   public void putKeepingKeys(byte[] key, byte[] value) {
-    writer().putKeepingKeys(key, value);
+    write(key, value, () -> writer().putKeepingKeys(key, value));
   }
 
   @Override
   public void putDerived(byte[] key, byte @Nullable [] value) {
-    writer().putDerived(key, value);
+    write(key, value, () -> writer().putDerived(key, value));
   }
 
   @Override
   public void putWithTtl(byte[] key, byte[] value, Duration life) {
+    pending.flush();
     writer().putWithTtl(key, value, life);
   }
 
   @Override
   public void delete(byte[] key) {
-    writer().delete(key);
+    write(key, null, () -> writer().delete(key));
   }
 
   @Override
@@ -286,11 +320,13 @@ final class CheckedStorage implements StorageTransaction {
 
   @Override
   public void lockRemoved(List<byte[]> keys) {
+    pending.flush();
     writer().lockRemoved(keys);
   }
 
   @Override
   public void prefetch(List<byte[]> reads, List<KeyLock> locks) {
+    pending.flush();
     var _ = schema.fixPendingSnapshot();
     writer().prefetch(reads, locks);
   }
@@ -307,26 +343,30 @@ final class CheckedStorage implements StorageTransaction {
 
   @Override
   public void savepoint(String name) {
+    pending.flush();
     writer().savepoint(name);
   }
 
   @Override
   public void rollbackTo(String name) {
+    pending.flush();
     writer().rollbackTo(name);
   }
 
   @Override
   public void release(String name) {
+    pending.flush();
     writer().release(name);
   }
 
   @Override
   public long writeCount() {
-    return writable == null ? 0 : writable.writeCount();
+    return writable == null ? 0 : writable.writeCount() + pending.writeCount();
   }
 
   @Override
   public WritePage writesIn(KeyRange range, int countMax, long bytesMax) {
+    pending.beforeRead(range);
     return writable == null ? WritePage.EMPTY : writable.writesIn(range, countMax, bytesMax);
   }
 
@@ -347,7 +387,7 @@ final class CheckedStorage implements StorageTransaction {
 
   @Override
   public boolean hasWritten(byte[] key) {
-    return writable != null && writable.hasWritten(key);
+    return writable != null && (pending.hasWritten(key) || writable.hasWritten(key));
   }
 
   @Override

@@ -36,6 +36,7 @@ import io.halcyon.sql.table.dml.TableModifier;
 import io.halcyon.sql.table.scan.TableReader;
 import io.halcyon.sql.table.write.ChangeRecorder;
 import io.halcyon.sql.table.write.DeferredConstraints;
+import io.halcyon.sql.table.write.PendingInserts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 public final class EngineTransaction implements DdlTransaction {
   private final TransactionResources resources;
   private final SchemaBoundTransaction schema;
-  private final StorageTransaction storage;
+  private final CheckedStorage storage;
   private final TransactionOptions options;
   private final Supplier<LockWaitTimeout> timeout;
   private final long begunNanos;
@@ -116,6 +117,10 @@ public final class EngineTransaction implements DdlTransaction {
   @Override
   public SessionTables storages() {
     return storages;
+  }
+
+  public PendingInserts pendingInserts() {
+    return storage.pendingInserts();
   }
 
   CachedTableWrites cachedWrites() {

@@ -50,6 +50,7 @@ final class SchemaBoundTransaction {
 
   private final StatementStack statementStack;
   private long lockRequests;
+  private boolean hasLateLocks;
   private boolean hasRead;
   private boolean defersMoves;
   private boolean hasBlindWrites;
@@ -233,10 +234,10 @@ final class SchemaBoundTransaction {
 
   /// Returns whether the transaction has requested row locks, so that others may be waiting for it.
   boolean hasLocked() {
-    return lockRequests > 0;
+    return lockRequests > 0 || hasLateLocks;
   }
 
-  /// Returns the number of lock requests so far.
+  /// Returns the number of lock requests so far, except the {@linkplain #onLateLockRequest late}.
   long lockRequests() {
     return lockRequests;
   }
@@ -353,6 +354,11 @@ final class SchemaBoundTransaction {
 
   void onLockRequest() {
     lockRequests++;
+  }
+
+  /// Records the lock of a pending insert. No statement learns anything from it but an error.
+  void onLateLockRequest() {
+    hasLateLocks = true;
   }
 
   boolean hasRead() {

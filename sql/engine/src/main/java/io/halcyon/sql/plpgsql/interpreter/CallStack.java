@@ -18,6 +18,7 @@ public final class CallStack {
   private final StackDepth depth = new StackDepth();
   private @Nullable Routine running;
   private boolean storing;
+  private int blocksWithHandlers;
 
   /// Returns the limit on nested calls.
   StackDepth depth() {
@@ -42,6 +43,21 @@ public final class CallStack {
     } finally {
       storing = before;
     }
+  }
+
+  /// Runs the statements of a block that has exception handlers.
+  <R extends @Nullable Object> R withHandlers(Supplier<R> work) {
+    blocksWithHandlers++;
+    try {
+      return work.get();
+    } finally {
+      blocksWithHandlers--;
+    }
+  }
+
+  /// See {@link io.halcyon.sql.context.RoutineScope#unhandledErrorContext}.
+  public @Nullable String unhandledErrorContext() {
+    return frames.isEmpty() || blocksWithHandlers > 0 ? null : describe();
   }
 
   /// Returns whether an error must pass all exception handlers, because of {@link #storing}.

@@ -73,6 +73,7 @@ public final class PlpgsqlEnvironment {
   }
 
   void notice(String level, SqlError notice) {
+    session.engine().flushInserts();
     notices.accept(level, notice);
   }
 
@@ -90,7 +91,7 @@ public final class PlpgsqlEnvironment {
   <R extends @Nullable Object> R inSubtransaction(Supplier<R> work) {
     guarded++;
     try {
-      return work.get();
+      return session.callStack().<R>withHandlers(work);
     } finally {
       guarded--;
     }
@@ -120,6 +121,7 @@ public final class PlpgsqlEnvironment {
           "cannot %s while a subtransaction is active"
               .formatted(end.commit() ? "commit" : "roll back"));
     }
+    session.engine().flushInserts();
     boundary.endAndBegin(end, loops);
   }
 }

@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.TransactionMode.Isolation;
 import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.write.PendingInserts;
 import io.halcyon.sql.table.write.Prefetches;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
@@ -193,8 +194,14 @@ public final class ForeignKeys {
   }
 
   /// Runs the checks of the statement that has ended.
-  void endStatement() {
-    statementChecks.drain(due -> runChecks(due, false));
+  ///
+  /// @param later takes them if it can; null unless the statement has only inserted rows
+  void endStatement(PendingInserts.@Nullable Checks later) {
+    statementChecks.drain(due -> {
+      if (later == null || !parents.tryRequireLater(due, errors::missingParent, later)) {
+        runChecks(due, false);
+      }
+    });
     validating = false;
   }
 

@@ -33,7 +33,9 @@ final class ParentLocks {
   private final Isolation isolation;
   private final TableLayout parent;
   private final EntryLayout index;
-  private final RowDecoder decoder;
+  private final TableModifier tableModifier;
+  // Created on demand, because a lookup by primary key may outlast its statement.
+  private @Nullable RowDecoder decoder;
   private final Map<Bytes, @Nullable Object[]> present = new HashMap<>();
 
   ParentLocks(TableModifier tableModifier, int table, int index) {
@@ -42,13 +44,7 @@ final class ParentLocks {
     this.parent = tableModifier.layout(table);
     this.stored = tableModifier.storageOf(parent.table());
     this.index = parent.indexNumbered(index).entries();
-    this.decoder =
-        new RowDecoder(
-            stored,
-            parent.rows(),
-            Set.of(),
-            parent.table().columns().size(),
-            tableModifier.context());
+    this.tableModifier = tableModifier;
   }
 
   /// Returns the index keys that belong to an existing row, each with its {@linkplain
@@ -83,6 +79,14 @@ final class ParentLocks {
       var _ = transaction.validateReads(before);
     }
     return lock(absent(keys));
+  }
+
+  private RowDecoder decoder() {
+    if (decoder == null) {
+      int width = parent.table().columns().size();
+      decoder = new RowDecoder(stored, parent.rows(), Set.of(), width, tableModifier.context());
+    }
+    return decoder;
   }
 
   private List<byte[]> absent(List<byte[]> keys) {
@@ -125,7 +129,7 @@ final class ParentLocks {
         throw TableRowLocker.concurrentUpdate();
       }
       Page entries = found(open, transaction.peekLatest(stored, open));
-      lockRows(entries.keys(), parent.primaryKeys(decoder.keyColumns(index, entries)));
+      lockRows(entries.keys(), parent.primaryKeys(decoder().keyColumns(index, entries)));
       open = isolation == Isolation.READ_COMMITTED ? absent(entries.keys()) : List.of();
     }
   }
@@ -158,7 +162,7 @@ final class ParentLocks {
 
   private byte[] entryKey(byte[] key, byte[] value) {
     Page page = new Page(List.of(key), List.of(value), null);
-    Batch row = decoder.columns(parent.rows(), page, Lists.map(index.order(), KeyPart::ordinal));
+    Batch row = decoder().columns(parent.rows(), page, Lists.map(index.order(), KeyPart::ordinal));
     return parent.key(index, row, 0);
   }
 }

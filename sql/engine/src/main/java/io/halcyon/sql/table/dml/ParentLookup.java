@@ -1,14 +1,19 @@
 package io.halcyon.sql.table.dml;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.LossyKeys;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.storage.LockHints.KeyLock;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TableStorage;
 import io.halcyon.sql.storage.TransactionMode.Isolation;
 import io.halcyon.sql.table.dml.ForeignKeys.Check;
+import io.halcyon.sql.table.write.PendingInserts;
 import io.halcyon.sql.table.write.Prefetches;
 import io.halcyon.sql.value.Bytes;
 import java.util.ArrayList;
@@ -19,6 +24,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +75,43 @@ final class ParentLookup {
       }
     }
     return without;
+  }
+
+  /// Adds the checks of a few inserted rows to the pending inserts, if they all lock their parents
+  /// by primary key. Returns whether it did.
+  ///
+  /// @param missing returns the error of a check that finds no parent
+  boolean tryRequireLater(
+      List<Check> checks, Function<Check, SqlError> missing, PendingInserts.Checks later) {
+    if (checks.size() > PendingInserts.STATEMENT_KEYS_MAX) {
+      return false;
+    }
+    List<ReferencedEntry> entries = new ArrayList<>();
+    for (Check check : checks) {
+      ReferencedEntry entry = isWorthPrefetching(check.key()) ? parentEntry(check) : null;
+      if (entry == null) {
+        return false;
+      }
+      entries.add(entry);
+    }
+    for (int i = 0; i < checks.size(); i++) {
+      requireLater(entries.get(i), missing.apply(checks.get(i)), later);
+    }
+    return true;
+  }
+
+  private void requireLater(ReferencedEntry entry, SqlError missing, PendingInserts.Checks later) {
+    ParentLocks parent = new ParentLocks(tableModifier, entry.table(), entry.index());
+    TableDescriptor table = tableModifier.catalog().table(entry.table());
+    List<byte[]> key = List.of(entry.key());
+    later.add(
+        tableModifier.isolation() == Isolation.SNAPSHOT ? key : List.of(),
+        List.of(new KeyLock(entry.key(), LockStrength.KEY_SHARE)),
+        () -> {
+          Map<Bytes, @Nullable Object[]> found = parent.lock(key);
+          tableModifier.tables().counts().lookedUp(table, entry.index(), 1, found.size());
+          return entry.isAmong(found) ? null : missing;
+        });
   }
 
   /// Returns the entries that exist, as {@link ParentLocks#lock} does, and protects them by a lock

@@ -23,6 +23,7 @@ import io.halcyon.sql.table.write.BlindWrites;
 import io.halcyon.sql.table.write.ChangeRecorder;
 import io.halcyon.sql.table.write.DeferredConstraints;
 import io.halcyon.sql.table.write.DeferredUniqueEntries;
+import io.halcyon.sql.table.write.PendingInserts;
 import io.halcyon.sql.table.write.Prefetches;
 import io.halcyon.sql.table.write.RetainedRows;
 import io.halcyon.sql.table.write.StatementWriteBuffer;
@@ -185,6 +186,15 @@ public final class TableModifier {
     return currentStatement.bufferedTables;
   }
 
+  /// Lets the current statement, which only inserts, leave its checks of keys to the pending
+  /// inserts.
+  public void checkLater(PendingInserts pending) {
+    // A transaction's first read takes the snapshot and confirms the catalog lease.
+    if (!isMultiPart() && transaction.readTimestamp() != 0) {
+      writes.checkLater(pending.open());
+    }
+  }
+
   /// Returns whether another part of the current statement has modified a row.
   ///
   /// @param primaryKey the row's key as the statement sees it
@@ -216,7 +226,7 @@ public final class TableModifier {
     currentStatement.uniqueChecks.forEach(deferredConstraints::runOrDefer);
     currentStatement.uniqueChecks.clear();
     exclusions.endStatement();
-    foreignKeys.endStatement();
+    foreignKeys.endStatement(writes.lateChecks());
     if (suspended.isEmpty()) {
       prefetches.endStatement();
     }

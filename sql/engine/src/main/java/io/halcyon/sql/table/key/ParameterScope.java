@@ -70,6 +70,11 @@ record ParameterScope(Routine runningRoutine) implements RoutineScope, PartialSe
   }
 
   @Override
+  public @Nullable String unhandledErrorContext() {
+    return null;
+  }
+
+  @Override
   public @Nullable Vector runBodyForAll(Routine routine, Batch arguments) {
     return null;
   }

@@ -8,8 +8,10 @@ import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.EntryWrites;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.ExpressionMemory;
 import io.halcyon.sql.storage.KeyWrites;
+import io.halcyon.sql.storage.LockHints.KeyLock;
 import io.halcyon.sql.storage.RowLocks.InsertLock;
 import io.halcyon.sql.storage.RowLocks.LockedRows;
 import io.halcyon.sql.storage.SpillingMap;
@@ -49,6 +51,7 @@ public final class StatementWriteBuffer {
   private final Map<Integer, KeyWrites> destinations = new HashMap<>();
   private ExpressionMemory expressionMemory = ExpressionMemory.UNLIMITED;
   private int removalLocks;
+  private PendingInserts.@Nullable Checks lateChecks;
 
   /// @param value null for a deletion
   private record BufferedEntry(
@@ -100,6 +103,17 @@ public final class StatementWriteBuffer {
 
   public BlindWrites blindWrites() {
     return blindWrites;
+  }
+
+  /// Lets the current statement add its checks to the pending inserts, until it calls a function
+  /// that writes.
+  public void checkLater(PendingInserts.@Nullable Checks checks) {
+    lateChecks = checks;
+  }
+
+  /// Returns null if the current statement must run its checks itself.
+  public PendingInserts.@Nullable Checks lateChecks() {
+    return lateChecks;
   }
 
   /// Starts to buffer writes.
@@ -155,7 +169,9 @@ public final class StatementWriteBuffer {
     ExpressionMemory outerMemory = expressionMemory;
 
     buffer = null;
+    lateChecks = null;
     return () -> {
+      lateChecks = null;
       buffer = outer;
       expressionMemory = outerMemory;
     };
@@ -164,6 +180,7 @@ public final class StatementWriteBuffer {
   /// Begins a statement. Discards the buffered writes of a failed one.
   public void beginStatement(UniqueCheck check) {
     blindWrites.beginStatement(check);
+    lateChecks = null;
     if (buffer != null) {
       buffer.close();
     }
@@ -218,6 +235,12 @@ public final class StatementWriteBuffer {
   /// Returns the version that the transaction writes into rows.
   public int rowVersion() {
     return rowVersion.getAsInt();
+  }
+
+  /// Returns a claim that retains nothing of its statement, whose settings and memory end with it.
+  private static EntryWrites.KeyClaim detached(EntryWrites.KeyClaim claim) {
+    SqlError error = Objects.requireNonNull(claim.duplicate()).get();
+    return new EntryWrites.KeyClaim(claim.key(), _ -> error, null);
   }
 
   /// Returns the writes of one table.
@@ -316,7 +339,30 @@ public final class StatementWriteBuffer {
     @Override
     public boolean tryDeferAbsenceCheck(List<EntryWrites.KeyClaim> keys) {
       // The commit checks only the shards, and a cached table must be locked first.
-      return !table.temporary() && !table.cached() && blindWrites.tryAssumeAbsent(keys);
+      return !table.temporary()
+          && !table.cached()
+          && (blindWrites.tryAssumeAbsent(keys) || tryCheckLater(keys));
+    }
+
+    private boolean tryCheckLater(List<EntryWrites.KeyClaim> claims) {
+      if (lateChecks == null
+          || claims.size() > PendingInserts.STATEMENT_KEYS_MAX
+          || Lists.any(claims, claim -> claim.duplicate() == null)) {
+        return false;
+      }
+      List<byte[]> keys = Lists.map(claims, EntryWrites.KeyClaim::key);
+      List<EntryWrites.KeyClaim> detached = Lists.map(claims, StatementWriteBuffer::detached);
+      if (tables.locks().locksInsertedKeys(table, keys.size())) {
+        lateChecks.add(
+            List.of(),
+            Lists.map(keys, key -> new KeyLock(key, RowLock.CHANGE.strength())),
+            () ->
+                BlindWrites.firstDuplicate(
+                    detached, all -> stored.lockForInsert(all, InsertLock.ALL).values()));
+      } else {
+        lateChecks.add(keys, List.of(), () -> BlindWrites.firstDuplicate(detached, stored::get));
+      }
+      return true;
     }
 
     @Override

@@ -477,6 +477,7 @@ public final class TableWriter {
         continue;
       }
       Keys before = old == null ? null : find(old, ofIndex.entries());
+      boolean plain = entries.lossyParts().isEmpty() && ofIndex.entries().expressions().isEmpty();
       Map<Bytes, Integer> seen = new HashMap<>();
       for (int row = 0; row < rows.size(); row++) {
         byte[] key = ofIndex.keys().get(row);
@@ -497,7 +498,8 @@ public final class TableWriter {
                           ofIndex.entries(),
                           rows,
                           index,
-                          LossyKeys.stored(entries, entries, key, value))));
+                          LossyKeys.stored(entries, entries, key, value)),
+                  plain ? () -> duplicate(ofIndex.entries(), rows, index) : null));
         }
       }
     }

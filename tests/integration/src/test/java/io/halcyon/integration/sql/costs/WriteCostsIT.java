@@ -158,6 +158,23 @@ class WriteCostsIT {
         cost -> cost.proposals() <= BATCH + 3 && cost.roundTrips() <= 2 * BATCH + 3);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      textBlock =
+          """
+          serializable; insert into counter values (i, 0, i)
+          serializable; insert into event default values
+          serializable; insert into post values (i, 1, 2)
+          repeatable read; insert into post values (i, 1, 2)
+          """)
+  void theInsertsOfARoutineShareTheirRequests(String isolation, String insert) throws Exception {
+    takes(
+        50,
+        isolation,
+        () -> run(sql, "do 'begin for i in 1001..1300 loop %s; end loop; end'".formatted(insert)));
+  }
+
   /// A leader change may skip values.
   @ParameterizedTest
   @CsvSource(

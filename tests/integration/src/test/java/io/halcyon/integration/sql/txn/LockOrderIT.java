@@ -124,6 +124,25 @@ class LockOrderIT {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "SERIALIZABLE, COMMIT, !23505",
+    "REPEATABLE READ, COMMIT, !23505",
+    "SERIALIZABLE, ROLLBACK, 0"
+  })
+  void aRoutineThatWaitsToInsertHoldsNoneOfItsLaterKeys(String isolation, String end, String result)
+      throws Exception {
+    first.ok("BEGIN; INSERT INTO account VALUES (5)");
+    second.ok("BEGIN ISOLATION LEVEL %s; SELECT FROM account WHERE id = 1".formatted(isolation));
+    CompletableFuture<String> waiting =
+        second.startWaiting(
+            "DO 'BEGIN FOR i IN REVERSE 6..2 LOOP INSERT INTO account VALUES (i); END LOOP; END'");
+
+    first.ok("INSERT INTO account VALUES (4); INSERT INTO account VALUES (3); " + end);
+
+    assertThat(waiting.get()).isEqualTo(result);
+  }
+
   @Test
   void anUpsertFindsTheRowThatHasTakenItsKeyMeanwhile() throws Exception {
     first.ok(
