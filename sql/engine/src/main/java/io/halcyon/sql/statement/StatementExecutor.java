@@ -68,11 +68,16 @@ public interface StatementExecutor {
       SessionContext context,
       MemoryBudget memory);
 
-  /// Like {@link #evaluate}, for many rows of parameters. Also returns null if a row fails.
+  /// Like {@link #evaluate}, for many rows of parameters, and also for a query that reads by keys.
+  /// Returns null if a row fails.
   default @Nullable Vector evaluateAll(
       Prepared prepared, Batch parameters, SessionContext context, MemoryBudget memory) {
     return null;
   }
+
+  /// Runs the checks of keys that the inserts of routines have left for later. Call it before an
+  /// effect that their failure would not undo.
+  void flushInserts();
 
   /// Opens a memory budget for a statement that the session runs itself. The budget also reports
   /// cancellation, and the caller closes it.

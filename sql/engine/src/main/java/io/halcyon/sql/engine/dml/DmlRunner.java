@@ -114,6 +114,8 @@ final class DmlRunner {
     triggers().fireBeforeStatement(table, Event.INSERT, Set.of());
     if (upsert != null) {
       upsert.begin();
+    } else {
+      transaction.tableModifier().checkLater(transaction.pendingInserts());
     }
     PartitionedUpsert routed =
         upsert != null && table.partitioned()
@@ -130,7 +132,7 @@ final class DmlRunner {
             upsert.insert(rows, changed -> onRowsModified(insert, changed));
           }
         };
-    RowAtATimeSource rowAtATime = new RowAtATimeSource(transaction.snapshot(), executor, context);
+    RowAtATimeSource rowAtATime = new RowAtATimeSource(transaction, executor, context);
     if (rowAtATime.isNeededBy(insert)) {
       rowAtATime.forEach(insert, source -> write.accept(newRows(layout, values, source)));
       return;
@@ -167,7 +169,7 @@ final class DmlRunner {
 
   /// Passes the source rows to a consumer: in batches, unless they must be processed one at a time.
   private void forEachSourceBatch(BoundDml dml, Consumer<Batch> consumer) {
-    RowAtATimeSource rowAtATime = new RowAtATimeSource(transaction.snapshot(), executor, context);
+    RowAtATimeSource rowAtATime = new RowAtATimeSource(transaction, executor, context);
     if (rowAtATime.isNeededBy(dml)) {
       rowAtATime.forEach(dml, consumer);
     } else {
