@@ -86,6 +86,11 @@ public final class SizeEstimator {
   }
 
   private static long of(Json json) {
+    Json.Stored stored = json.stored();
+    if (stored != null) {
+      // Includes the tree, which may be built after the value has been accounted for.
+      return (long) OBJECT_BYTES * stored.parts() + 2L * stored.text().length();
+    }
     long size = OBJECT_BYTES;
     switch (json) {
       case Json.Null _, Json.Bool _ -> {

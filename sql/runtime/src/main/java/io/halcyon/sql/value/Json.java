@@ -14,7 +14,20 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Json extends Comparable<Json> {
   /// PostgreSQL's order of keys: by their bytes' number, then bytewise.
   Comparator<String> KEY_ORDER =
-      Comparator.comparingInt((String key) -> utf8Length(key)).thenComparing(Order::strings);
+      (one, other) -> {
+        int byLength = utf8Length(one) - utf8Length(other);
+        return byLength != 0 ? byLength : Order.strings(one, other);
+      };
+
+  /// The immutable contents of an {@link Array} or of {@link Members}, if they were read from
+  /// storage and are parsed on demand.
+  interface Stored {
+    /// Returns the text of the container, as it is stored and printed.
+    String text();
+
+    /// Returns an upper bound on the number of keys and values at all levels, without parsing them.
+    int parts();
+  }
 
   /// `null`.
   record Null() implements Json {}
@@ -31,12 +44,15 @@ public sealed interface Json extends Comparable<Json> {
   /// An array.
   record Array(List<Json> elements) implements Json {
     public Array {
-      elements = List.copyOf(elements);
+      elements = elements instanceof Stored ? elements : List.copyOf(elements);
     }
 
     // The generated methods need too much stack for each level of a deep document.
     @Override
     public boolean equals(@Nullable Object other) {
+      if (haveSameText(this, other)) {
+        return true;
+      }
       if (!(other instanceof Array array) || elements.size() != array.elements.size()) {
         return false;
       }
@@ -61,13 +77,18 @@ public sealed interface Json extends Comparable<Json> {
   /// An object; the last of equal keys counts.
   record Members(SortedMap<String, Json> members) implements Json {
     public Members {
-      SortedMap<String, Json> copy = new TreeMap<>(KEY_ORDER);
-      copy.putAll(members);
-      members = java.util.Collections.unmodifiableSortedMap(copy);
+      if (!(members instanceof Stored)) {
+        SortedMap<String, Json> copy = new TreeMap<>(KEY_ORDER);
+        copy.putAll(members);
+        members = java.util.Collections.unmodifiableSortedMap(copy);
+      }
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
+      if (haveSameText(this, other)) {
+        return true;
+      }
       if (!(other instanceof Members object) || members.size() != object.members.size()) {
         return false;
       }
@@ -87,6 +108,13 @@ public sealed interface Json extends Comparable<Json> {
       }
       return hash;
     }
+  }
+
+  /// Shows equality without parsing. Equal values may differ in the scales of their numbers.
+  private static boolean haveSameText(Json one, @Nullable Object other) {
+    Stored mine = one.stored();
+    Stored theirs = mine != null && other instanceof Json json ? json.stored() : null;
+    return mine != null && theirs != null && mine.text().equals(theirs.text());
   }
 
   private static int utf8Length(String text) {
@@ -165,6 +193,14 @@ public sealed interface Json extends Comparable<Json> {
       return Integer.compare(left.size(), right.size());
     }
     return Integer.compare(rank(), other.rank());
+  }
+
+  /// Returns the contents of a container that still has its stored text; otherwise null.
+  default @Nullable Stored stored() {
+    if (this instanceof Members object) {
+      return object.members() instanceof Stored stored ? stored : null;
+    }
+    return this instanceof Array array && array.elements() instanceof Stored stored ? stored : null;
   }
 
   /// Returns an element of an array by its index, from the end if negative; null if there is none.

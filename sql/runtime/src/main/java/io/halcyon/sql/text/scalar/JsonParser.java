@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// Parses JSON (RFC 8259), with PostgreSQL's error messages. Used for one call.
 public final class JsonParser {
   /// Deeper nesting is rejected, so that recursive traversals fit a thread's stack.
-  private static final int DEPTH_MAX = 2000;
+  static final int DEPTH_MAX = 2000;
 
   private final String text;
   private final boolean unescape;
@@ -79,9 +79,13 @@ public final class JsonParser {
   }
 
   private void spaces() {
-    while (at < text.length() && " \t\n\r".indexOf(text.charAt(at)) >= 0) {
+    while (at < text.length() && isSpace(text.charAt(at))) {
       at++;
     }
+  }
+
+  private static boolean isSpace(char c) {
+    return c == ' ' || c == '\t' || c == '\n' || c == '\r';
   }
 
   /// Creates the error for the next token.
@@ -274,7 +278,15 @@ public final class JsonParser {
 
   private String string() {
     int start = at++;
-    StringBuilder content = new StringBuilder();
+    while (at < text.length() && !JsonText.isEscaped(text.charAt(at))) {
+      at++;
+    }
+    String plain = text.substring(start + 1, at);
+    if (at < text.length() && text.charAt(at) == '"') {
+      at++;
+      return plain;
+    }
+    StringBuilder content = new StringBuilder(plain);
     while (true) {
       if (at >= text.length()) {
         throw invalid("Token \"" + text.substring(start) + "\" is invalid.");

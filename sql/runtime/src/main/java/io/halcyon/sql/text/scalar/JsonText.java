@@ -26,10 +26,10 @@ public final class JsonText {
     return value(text, JsonParser.parse(text, true));
   }
 
-  /// Reads a stored `jsonb` or `hstore`. A NUL is accepted, so that its row can be read and
-  /// repaired.
+  /// Reads a stored `jsonb` or `hstore`, on demand. A NUL is accepted, so that its row can be read
+  /// and repaired.
   public static Json readStored(String text) {
-    return value(text, JsonParser.parseStored(text));
+    return StoredJson.read(text);
   }
 
   /// Returns the value of a part of `text`.
@@ -61,12 +61,23 @@ public final class JsonText {
   ///
   /// @throws SqlError 54001 if functions have nested it so deeply that it could not be read again
   public static String write(Json json) {
+    Json.Stored stored = json.stored();
+    if (stored != null) {
+      return stored.text();
+    }
     StringBuilder text = new StringBuilder();
     append(text, json, 1);
     return text.toString();
   }
 
   private static void append(StringBuilder text, Json json, int depth) {
+    Json.Stored stored = json.stored();
+    // Each level takes two characters, so only a long text needs its depth checked.
+    if (stored != null && depth + stored.text().length() / 2 <= JsonParser.DEPTH_MAX) {
+      ValueLimit.require(text.length());
+      text.append(stored.text());
+      return;
+    }
     switch (json) {
       case Json.Array(List<Json> elements) -> {
         JsonParser.requireDepth(depth);
@@ -146,9 +157,15 @@ public final class JsonText {
   /// Appends a quoted and escaped string.
   public static void quote(StringBuilder text, String value) {
     text.append('"');
+    int copied = 0;
     for (int i = 0; i < value.length(); i++) {
-      ValueLimit.require(text.length());
       char c = value.charAt(i);
+      if (!isEscaped(c)) {
+        continue;
+      }
+      ValueLimit.require((long) text.length() + i - copied);
+      text.append(value, copied, i);
+      copied = i + 1;
       switch (c) {
         case '"' -> text.append("\\\"");
         case '\\' -> text.append("\\\\");
@@ -157,15 +174,15 @@ public final class JsonText {
         case '\n' -> text.append("\\n");
         case '\r' -> text.append("\\r");
         case '\t' -> text.append("\\t");
-        default -> {
-          if (c < ' ') {
-            text.append("\\u").append(HexFormat.of().toHexDigits(c));
-          } else {
-            text.append(c);
-          }
-        }
+        default -> text.append("\\u").append(HexFormat.of().toHexDigits(c));
       }
     }
-    text.append('"');
+    ValueLimit.require((long) text.length() + value.length() - copied);
+    text.append(value.substring(copied)).append('"');
+  }
+
+  /// Returns whether a character cannot stand for itself in a string.
+  static boolean isEscaped(char c) {
+    return c < ' ' || c == '"' || c == '\\';
   }
 }
