@@ -48,6 +48,9 @@ public final class Terms {
 
   private final NavigableSet<Long> terms = new TreeSet<>();
 
+  // Reset for each hash, because a stream has a large buffer.
+  private final HashStream64 stream = XXH3.hashStream();
+
   /// Returns the terms in key order. The set is incomplete if there are {@link #tooMany}.
   public NavigableSet<Long> all() {
     return terms;
@@ -63,8 +66,8 @@ public final class Terms {
     }
   }
 
-  private static HashStream64 hash(int part, int kind) {
-    return XXH3.hashStream().putInt(part).putInt(kind);
+  private HashStream64 hash(int part, int kind) {
+    return stream.reset().putInt(part).putInt(kind);
   }
 
   /// Adds the terms of a row's value.
@@ -229,7 +232,7 @@ public final class Terms {
     }
   }
 
-  private static HashStream64 step(long path, char kind) {
-    return XXH3.hashStream().putLong(path).putChar(kind);
+  private HashStream64 step(long path, char kind) {
+    return stream.reset().putLong(path).putChar(kind);
   }
 }

@@ -1,6 +1,7 @@
 package io.halcyon.sql.kernel;
 
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.SqlType;
 import java.util.HashMap;
 import java.util.Map;
@@ -83,11 +84,19 @@ public final class KernelTable {
   }
 
   <A, B> void two(String name, RowFunction.Two<A, B> function) {
-    any(
-        name,
-        (arguments, _) ->
-            function.apply(
-                KernelTable.<A>argument(arguments, 0), KernelTable.<B>argument(arguments, 1)));
+    any(name, ofTwo(function));
+  }
+
+  private static <A, B> RowFunction ofTwo(RowFunction.Two<A, B> function) {
+    return (arguments, _) ->
+        function.apply(
+            KernelTable.<A>argument(arguments, 0), KernelTable.<B>argument(arguments, 1));
+  }
+
+  /// Defines a strict function of two arguments that is created anew for each batch.
+  <A, B> void batches(
+      String name, PhysicalType result, Function<SessionContext, RowFunction.Two<A, B>> functions) {
+    vectors(name, new BatchKernel(session -> ofTwo(functions.apply(session)), result));
   }
 
   <A, B, C> void three(String name, RowFunction.Three<A, B, C> function) {

@@ -3,6 +3,7 @@ package io.halcyon.sql.kernel;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.LetterCase;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -15,8 +16,8 @@ final class LikeFunctions {
     for (String type : List.of("text", "name")) {
       table.two(type + "like", (String a, String b) -> matches(a, b));
       table.two(type + "nlike", (String a, String b) -> !matches(a, b));
-      table.two(type + "iclike", (String a, String b) -> matches(lower(a), lower(b)));
-      table.two(type + "icnlike", (String a, String b) -> !matches(lower(a), lower(b)));
+      table.two(type + "iclike", (String a, String b) -> matchesInAnyCase(a, b));
+      table.two(type + "icnlike", (String a, String b) -> !matchesInAnyCase(a, b));
     }
     table.two("bytealike", (Bytes a, Bytes b) -> matches(latin(a), latin(b)));
     table.two("byteanlike", (Bytes a, Bytes b) -> !matches(latin(a), latin(b)));
@@ -27,8 +28,8 @@ final class LikeFunctions {
             new Bytes(withBackslash(latin(a), latin(b)).getBytes(StandardCharsets.ISO_8859_1)));
   }
 
-  private static String lower(String text) {
-    return StringFunctions.mapped(text, false);
+  private static boolean matchesInAnyCase(String text, String pattern) {
+    return matches(LetterCase.lower(text), LetterCase.lower(pattern));
   }
 
   private static String latin(Bytes bytes) {
@@ -79,6 +80,13 @@ final class LikeFunctions {
       }
       p = retryPattern;
       retryText += Character.charCount(text.codePointAt(retryText));
+      char first = pattern.charAt(p);
+      if (first != '_' && first != '\\') {
+        retryText = text.indexOf(first, retryText);
+        if (retryText < 0) {
+          return false;
+        }
+      }
       at = retryText;
     }
     return true;

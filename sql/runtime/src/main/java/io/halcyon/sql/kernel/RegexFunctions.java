@@ -6,6 +6,7 @@ import io.halcyon.sql.numeric.Failures;
 import io.halcyon.sql.regex.Regex;
 import io.halcyon.sql.regex.RegexFlags;
 import io.halcyon.sql.text.scalar.Spaces;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
@@ -21,10 +22,10 @@ final class RegexFunctions {
 
   static void define(KernelTable table) {
     for (String type : List.of("text", "name")) {
-      table.two(type + "regexeq", (String a, String b) -> isIn(a, b, RegexFlags.NONE));
-      table.two(type + "regexne", (String a, String b) -> !isIn(a, b, RegexFlags.NONE));
-      table.two(type + "icregexeq", (String a, String b) -> isIn(a, b, IGNORE_CASE));
-      table.two(type + "icregexne", (String a, String b) -> !isIn(a, b, IGNORE_CASE));
+      operator(table, type + "regexeq", RegexFlags.NONE, true);
+      operator(table, type + "regexne", RegexFlags.NONE, false);
+      operator(table, type + "icregexeq", IGNORE_CASE, true);
+      operator(table, type + "icregexne", IGNORE_CASE, false);
     }
     table.two(
         "similar_to_escape_2", (String a, String escape) -> SimilarPattern.toRegex(a, escape));
@@ -47,8 +48,16 @@ final class RegexFunctions {
     RegexSearch.define(table);
   }
 
-  private static boolean isIn(String text, String expression, RegexFlags flags) {
-    return Regex.of(expression, flags).isIn(text);
+  private static void operator(KernelTable table, String name, RegexFlags flags, boolean wanted) {
+    // The variant for ASCII collations calls this one.
+    table.two(name, (String a, String b) -> Regex.of(b, flags).isIn(a) == wanted);
+    table.batches(
+        name,
+        PhysicalType.BOOLEAN,
+        _ -> {
+          var search = new LastResult<>(expression -> Regex.of(expression, flags).search());
+          return (String a, String b) -> search.of(b).test(a) == wanted;
+        });
   }
 
   private static @Nullable String substring(String text, String expression) {

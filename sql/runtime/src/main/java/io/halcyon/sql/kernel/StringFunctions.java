@@ -5,6 +5,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.ValueLimit;
 import io.halcyon.sql.numeric.Failures;
 import io.halcyon.sql.text.scalar.StringText;
+import io.halcyon.sql.value.LetterCase;
 import io.halcyon.sql.value.Order;
 import java.util.ArrayList;
 import java.util.List;
@@ -167,20 +168,12 @@ final class StringFunctions {
   }
 
   private static void cases(KernelTable table) {
-    table.one("lower", (String a) -> mapped(a, false));
-    table.one("upper", (String a) -> mapped(a, true));
+    table.one("lower", LetterCase::lower);
+    table.one("upper", LetterCase::upper);
     table.one("initcap", StringFunctions::initcap);
   }
 
   /// Maps each character individually, as C's `towupper` does: `ß` is unchanged.
-  static String mapped(String text, boolean upper) {
-    StringBuilder mapped = new StringBuilder(text.length());
-    text.codePoints()
-        .map(c -> upper ? Character.toUpperCase(c) : Character.toLowerCase(c))
-        .forEach(mapped::appendCodePoint);
-    return mapped.toString();
-  }
-
   private static String initcap(String text) {
     StringBuilder result = new StringBuilder(text.length());
     boolean inWord = false;

@@ -2,21 +2,27 @@ package io.halcyon.sql.kernel;
 
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.text.Trigrams;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
 import java.util.Arrays;
+import java.util.function.Function;
 
 /// The functions and operators of `pg_trgm`.
 final class TrigramFunctions {
   private TrigramFunctions() {}
 
   static void define(KernelTable table) {
-    table.two("similarity", (String a, String b) -> (double) Trigrams.similarity(a, b));
-    table.two("similarity_dist", (String a, String b) -> (double) (1 - Trigrams.similarity(a, b)));
-    table.twoIn(
+    bySimilarity(table, "similarity", PhysicalType.DOUBLE, _ -> each -> (double) each);
+    bySimilarity(table, "similarity_dist", PhysicalType.DOUBLE, _ -> each -> (double) (1 - each));
+    bySimilarity(
+        table,
         "similarity_op",
-        (String a, String b, SessionContext session) ->
-            Trigrams.similarity(a, b) >= Trigrams.threshold(session));
+        PhysicalType.BOOLEAN,
+        session -> {
+          double threshold = Trigrams.threshold(session);
+          return each -> each >= threshold;
+        });
     table.one(
         "show_trgm",
         (String a) ->
@@ -32,6 +38,23 @@ final class TrigramFunctions {
                   .settings()
                   .set(Trigrams.THRESHOLD, Float.toString(limit.floatValue()), false);
           return limit;
+        });
+  }
+
+  /// Defines a function of the similarity of two texts, of which either is usually constant.
+  private static void bySimilarity(
+      KernelTable table,
+      String name,
+      PhysicalType type,
+      Function<SessionContext, Function<Float, Object>> results) {
+    table.batches(
+        name,
+        type,
+        session -> {
+          var left = new LastResult<>(Trigrams::distinct);
+          var right = new LastResult<>(Trigrams::distinct);
+          Function<Float, Object> result = results.apply(session);
+          return (String a, String b) -> result.apply(Trigrams.similarity(left.of(a), right.of(b)));
         });
   }
 }

@@ -3,11 +3,15 @@ package io.halcyon.sql.regex;
 import io.halcyon.sql.error.ValueLimit;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A compiled regular expression, and the entry point of the package. Immutable and thread-safe.
 public final class Regex {
   private static final int CACHE_MAX = 64;
+
+  /// Fewer texts would not repay the construction of a deterministic automaton.
+  private static final int TEXTS_FOR_DFA = 8;
 
   /// No SQL text contains this character.
   private static final String ASCII_ONLY = "\0";
@@ -89,6 +93,22 @@ public final class Regex {
     return plan.references()
         ? find(characters, 0) != null
         : new Simulation(automaton, characters, new StepBudget()).findsAny(0);
+  }
+
+  /// Returns a test like {@link #isIn} that gets faster over many texts. It is not thread-safe.
+  public Predicate<String> search() {
+    return new Predicate<>() {
+      private Predicate<String> test = Regex.this::isIn;
+      private int texts;
+
+      @Override
+      public boolean test(String text) {
+        if (++texts == TEXTS_FOR_DFA && !plan.references() && LazyDfa.supports(automaton)) {
+          test = new LazyDfa(automaton, test);
+        }
+        return test.test(text);
+      }
+    };
   }
 
   /// Returns the first match at or after `from`, or null.

@@ -3,6 +3,7 @@ package io.halcyon.sql.regex;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Runs an automaton over a text, all its states at once. Not thread-safe.
 final class Simulation {
@@ -42,6 +43,33 @@ final class Simulation {
         return true;
       }
     }
+  }
+
+  /// Returns the states in which {@link #findsAny} begins on a text that is not empty; null if it
+  /// has a match there. The automaton must be one that {@link LazyDfa#supports}.
+  static @Nullable BitSet startOfSearch(Automaton automaton) {
+    Simulation simulation = new Simulation(automaton, new int[1], new StepBudget());
+    return simulation.begin(0) ? null : simulation.states();
+  }
+
+  /// Returns the states of {@link #findsAny} after one more character; null if it has a match then.
+  static @Nullable BitSet stepOfSearch(Automaton automaton, BitSet states, int c, boolean last) {
+    int[] text = last ? new int[] {c} : new int[] {c, 0};
+    Simulation simulation = new Simulation(automaton, text, new StepBudget());
+    for (int state = states.nextSetBit(0); state >= 0; state = states.nextSetBit(state + 1)) {
+      simulation.current[simulation.currentCount++] = state;
+    }
+    return simulation.advance(0) || simulation.enter(automaton.start, 1)
+        ? null
+        : simulation.states();
+  }
+
+  private BitSet states() {
+    BitSet states = new BitSet();
+    for (int i = 0; i < currentCount; i++) {
+      states.set(current[i]);
+    }
+    return states;
   }
 
   /// Returns the end of the longest or shortest match that begins at `from`; -1 if there is none.

@@ -154,7 +154,7 @@ public final class Configuration {
     List<Dictionary> own = dictionariesOf(token.type());
     boolean russian =
         token.type().isWord() && own.size() == 1 && own.getFirst().stemmer() == Language.RUSSIAN;
-    return russian && Tokenizer.isAscii(LetterCase.lower(token.text()))
+    return russian && LetterCase.isAscii(LetterCase.lower(token.text()))
         ? TokenType.ASCIIWORD
         : token.type();
   }

@@ -13,7 +13,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.tartarus.snowball.SnowballStemmer;
 import org.tartarus.snowball.ext.DanishStemmer;
 import org.tartarus.snowball.ext.DutchStemmer;
@@ -52,6 +54,14 @@ public enum Language {
 
   private static final Map<Language, Set<String>> STOP_WORDS = new ConcurrentHashMap<>();
 
+  /// A direct-mapped cache of recent stems: a few thousand words make up most of any text.
+  private static final AtomicReferenceArray<@Nullable Stem> STEMS =
+      new AtomicReferenceArray<>(1 << 13);
+
+  private static final int CACHED_LENGTH_MAX = 24;
+
+  private record Stem(Language language, String word, String stem) {}
+
   private final int configurationOid;
 
   @SuppressWarnings("ImmutableEnumChecker") // a constructor
@@ -80,10 +90,19 @@ public enum Language {
   }
 
   String stem(String word) {
+    int slot = (word.hashCode() * 31 + configurationOid) & (STEMS.length() - 1);
+    Stem known = STEMS.get(slot);
+    if (known != null && known.language() == this && known.word().equals(word)) {
+      return known.stem();
+    }
     SnowballStemmer stemmer = stemmers.get();
     stemmer.setCurrent(word);
     var _ = stemmer.stem();
-    return stemmer.getCurrent().isEmpty() ? word : stemmer.getCurrent();
+    String stem = stemmer.getCurrent().isEmpty() ? word : stemmer.getCurrent();
+    if (word.length() <= CACHED_LENGTH_MAX) {
+      STEMS.lazySet(slot, new Stem(this, word, stem));
+    }
+    return stem;
   }
 
   /// Snowball's lists have one or more words on each line, and comments after a `|`.

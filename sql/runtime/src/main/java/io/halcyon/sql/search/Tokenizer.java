@@ -1,5 +1,6 @@
 package io.halcyon.sql.search;
 
+import io.halcyon.sql.value.LetterCase;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -68,9 +69,14 @@ final class Tokenizer {
     }
     if (!unseen && Character.isLetterOrDigit(first)) {
       word();
-    } else if (unseen || !marked(first)) {
+    } else if (unseen || standsAlone(at) || !marked(first)) {
       blank();
     }
+  }
+
+  /// Returns whether a space or the end follows a punctuation mark, which is then part of no token.
+  private boolean standsAlone(int mark) {
+    return mark + 1 == text.length() || text.charAt(mark + 1) == ' ';
   }
 
   private boolean tag() {
@@ -108,8 +114,11 @@ final class Tokenizer {
   private void word() {
     int end = wordEnd(at);
     TokenType type = typeOf(at, end);
-    boolean goesOn = end < text.length() && ".-_@:/+".indexOf(text.charAt(end)) >= 0;
-    if (Character.isDigit(text.charAt(at)) && take(TokenType.SFLOAT, SCIENTIFIC)) {
+    boolean goesOn =
+        end < text.length() && ".-_@:/+".indexOf(text.charAt(end)) >= 0 && !standsAlone(end);
+    if (type == TokenType.NUMWORD
+        && Character.isDigit(text.charAt(at))
+        && take(TokenType.SFLOAT, SCIENTIFIC)) {
       return;
     }
     if (!goesOn || !(address(end) || (type != TokenType.UINT && compound(end)))) {
@@ -167,7 +176,7 @@ final class Tokenizer {
       return false;
     }
     String whole = text.substring(at, end);
-    TokenType letters = isAscii(whole) ? TokenType.ASCIIHWORD : TokenType.HWORD;
+    TokenType letters = LetterCase.isAscii(whole) ? TokenType.ASCIIHWORD : TokenType.HWORD;
     taker.accept(new Token(digits ? TokenType.NUMHWORD : letters, whole));
     while (at < end) {
       TokenType part =
@@ -215,10 +224,6 @@ final class Tokenizer {
       return ascii ? TokenType.ASCIIWORD : TokenType.WORD;
     }
     return digits == end - from ? TokenType.UINT : TokenType.NUMWORD;
-  }
-
-  static boolean isAscii(String word) {
-    return word.chars().allMatch(each -> each < 0x80);
   }
 
   /// Returns the end of a match that starts at `from`; -1 if there is none.

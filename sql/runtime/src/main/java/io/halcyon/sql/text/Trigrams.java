@@ -2,11 +2,10 @@ package io.halcyon.sql.text;
 
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.ValueLimit;
+import java.nio.LongBuffer;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.LongConsumer;
-import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 
 /// Extracts trigrams as PostgreSQL's `pg_trgm` defines them (its manual, F.35.1). A text is
 /// lower-cased and split into alphanumeric words, each padded with two leading blanks and one
@@ -53,7 +52,11 @@ public final class Trigrams {
   /// Passes each trigram of a text to `taker`, including duplicates.
   public static void ofText(String text, LongConsumer taker) {
     Window window = new Window(taker);
-    text.codePoints().forEach(window::next);
+    for (int at = 0; at < text.length(); ) {
+      int character = text.codePointAt(at);
+      at += Character.charCount(character);
+      window.next(character);
+    }
     window.next(BLANK);
   }
 
@@ -76,23 +79,31 @@ public final class Trigrams {
 
   /// Returns the distinct trigrams of a text, in ascending order.
   public static long[] distinct(String text) {
-    // About one trigram per character, and as much memory again for sorting.
+    // A word has one trigram more than characters, and a separator has none.
     ValueLimit.require(2L * Long.BYTES * text.length());
-    LongStream.Builder all = LongStream.builder();
-    ofText(text, all);
-    long[] sorted = all.build().sorted().toArray();
-    return IntStream.range(0, sorted.length)
-        .filter(i -> i == 0 || sorted[i] != sorted[i - 1])
-        .mapToLong(i -> sorted[i])
-        .toArray();
+    LongBuffer buffer = LongBuffer.allocate(text.length() + 1);
+    ofText(text, buffer::put);
+    long[] all = buffer.array();
+    Arrays.sort(all, 0, buffer.position());
+    int count = 0;
+    for (int i = 0; i < buffer.position(); i++) {
+      if (count == 0 || all[i] != all[count - 1]) {
+        all[count++] = all[i];
+      }
+    }
+    return Arrays.copyOf(all, count);
   }
 
   /// Returns the number of shared trigrams divided by the size of their union; 0 if there are none.
-  public static float similarity(String one, String other) {
-    long[] ones = distinct(one);
-    long[] others = distinct(other);
-    long shared =
-        Arrays.stream(ones).filter(each -> Arrays.binarySearch(others, each) >= 0).count();
+  /// Both arguments are results of {@link #distinct}.
+  public static float similarity(long[] ones, long[] others) {
+    int shared = 0;
+    for (int i = 0, k = 0; i < ones.length && k < others.length; ) {
+      int order = Long.compare(ones[i], others[k]);
+      shared += order == 0 ? 1 : 0;
+      i += order <= 0 ? 1 : 0;
+      k += order >= 0 ? 1 : 0;
+    }
     return shared == 0 ? 0 : (float) shared / (ones.length + others.length - shared);
   }
 

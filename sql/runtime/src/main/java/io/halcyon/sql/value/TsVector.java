@@ -8,9 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +26,7 @@ public record TsVector(List<Lexeme> lexemes) implements Comparable<TsVector> {
 
   private static final int PLACES_MAX = 256;
   private static final int BYTES_MAX = (1 << 20) - 1;
+  private static final Comparator<Lexeme> BY_TEXT = (a, b) -> Order.strings(a.text(), b.text());
 
   /// One occurrence of a lexeme.
   ///
@@ -47,7 +48,7 @@ public record TsVector(List<Lexeme> lexemes) implements Comparable<TsVector> {
 
   /// Builds a vector from lexemes in any order. Not thread-safe.
   public static final class Builder {
-    private final NavigableMap<String, List<Place>> lexemes = new TreeMap<>(Order::strings);
+    private final Map<String, List<Place>> lexemes = new HashMap<>();
     private long bytes;
 
     /// @throws SqlError 54000 if the lexeme or the whole vector is too long
@@ -72,7 +73,10 @@ public record TsVector(List<Lexeme> lexemes) implements Comparable<TsVector> {
     /// Adds an occurrence, keeping the lowest positions, each with its greatest weight. Returns the
     /// growth in bytes.
     private static int put(List<Place> known, Place place) {
-      int at = Collections.binarySearch(known, place, Comparator.comparingInt(Place::position));
+      int at =
+          known.isEmpty() || known.getLast().position() < place.position()
+              ? -known.size() - 1
+              : Collections.binarySearch(known, place, Comparator.comparingInt(Place::position));
       if (at >= 0) {
         known.set(at, known.get(at).weight() < place.weight() ? place : known.get(at));
         return 0;
@@ -88,6 +92,7 @@ public record TsVector(List<Lexeme> lexemes) implements Comparable<TsVector> {
     public TsVector build() {
       List<Lexeme> all = new ArrayList<>(lexemes.size());
       lexemes.forEach((text, places) -> all.add(new Lexeme(text, List.copyOf(places))));
+      all.sort(BY_TEXT);
       return new TsVector(all);
     }
   }
@@ -118,11 +123,7 @@ public record TsVector(List<Lexeme> lexemes) implements Comparable<TsVector> {
 
   /// Returns the lexemes that a query term matches, ignoring weights.
   public List<Lexeme> meantBy(TsQuery.Term term) {
-    int found =
-        Collections.binarySearch(
-            lexemes,
-            new Lexeme(term.lexeme(), List.of()),
-            Comparator.comparing(Lexeme::text, Order::strings));
+    int found = Collections.binarySearch(lexemes, new Lexeme(term.lexeme(), List.of()), BY_TEXT);
     int from = found < 0 ? -found - 1 : found;
     int to = from;
     while (to < lexemes.size() && term.means(lexemes.get(to).text())) {

@@ -2,7 +2,10 @@ package io.halcyon.sql.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.testing.SeededTest;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +53,23 @@ class StemsTest {
             -946717854,
             -1014237120,
             1614555153);
+  }
+
+  /// The tokenizer skips its patterns before a space, but not before a tab.
+  @SeededTest(runs = 5)
+  void spacesSeparateAsTabsDo(RandomGenerator random) {
+    List<String> pieces = List.of("ab,de,é,1,2e3,e, , , ,.,.,..,-,_,@,:,/,+,~,&,;".split(","));
+    for (int i = 0; i < 1_000; i++) {
+      String text =
+          String.join("", random.ints(8, 0, pieces.size()).mapToObj(pieces::get).toList()) + " ";
+      assertThat(tokens(text)).as(text).isEqualTo(tokens(text.replace(' ', '\t')));
+    }
+  }
+
+  private static List<String> tokens(String text) {
+    List<String> all = new ArrayList<>();
+    Tokenizer.forEach(text, each -> all.add(each.type() + ":" + each.text().replace('\t', ' ')));
+    return all;
   }
 
   @Test
