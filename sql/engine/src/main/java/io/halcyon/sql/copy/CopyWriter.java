@@ -33,10 +33,13 @@ public final class CopyWriter {
   /// Returns the lines of rows.
   public List<byte[]> rows(Batch batch, SessionContext session) {
     List<byte[]> lines = new ArrayList<>(batch.size());
+    StringBuilder text = new StringBuilder();
     for (int row = 0; row < batch.size(); row++) {
-      StringBuilder text = new StringBuilder();
+      text.setLength(0);
       for (int i = 0; i < columns.size(); i++) {
-        text.append(i == 0 ? "" : String.valueOf(format.delimiter()));
+        if (i > 0) {
+          text.append(format.delimiter());
+        }
         Object value = batch.columns().get(i).get(row);
         if (value == null) {
           text.append(format.nullText());
@@ -67,7 +70,12 @@ public final class CopyWriter {
   }
 
   private void plain(String value, StringBuilder text) {
-    for (int i = 0; i < value.length(); i++) {
+    int unescaped = 0;
+    while (unescaped < value.length() && !mayNeedEscape(value.charAt(unescaped))) {
+      unescaped++;
+    }
+    text.append(value.substring(0, unescaped));
+    for (int i = unescaped; i < value.length(); i++) {
       char c = value.charAt(i);
       switch (c) {
         case '\\' -> text.append("\\\\");
@@ -85,6 +93,10 @@ public final class CopyWriter {
         }
       }
     }
+  }
+
+  private boolean mayNeedEscape(char c) {
+    return c < ' ' || c == '\\' || c == format.delimiter();
   }
 
   private void csv(String value, boolean quoted, StringBuilder text) {

@@ -79,10 +79,15 @@ public final class JsonBuild {
             ? TextFormats.write(type, value, session)
             : TextFormats.writeIso(type, value, session);
     return switch (type.oid()) {
-      case Types.TIMESTAMP_OID -> text.replaceFirst(" ", "T");
-      case Types.TIMESTAMPTZ_OID -> withMinutes(text.replaceFirst(" ", "T"));
+      case Types.TIMESTAMP_OID -> withT(text);
+      case Types.TIMESTAMPTZ_OID -> withMinutes(withT(text));
       default -> text;
     };
+  }
+
+  private static String withT(String text) {
+    int space = text.indexOf(' ');
+    return space < 0 ? text : text.substring(0, space) + 'T' + text.substring(space + 1);
   }
 
   /// In JSON an offset has minutes: `+00:00`.

@@ -14,10 +14,13 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Navigates and modifies `jsonb` by a `text[]` path, as `#>` and `jsonb_set` do.
 final class JsonPaths {
+  private static final Pattern INTEGER = Pattern.compile("[+-]?\\d+");
+
   private JsonPaths() {}
 
   /// The change to apply at the end of a path.
@@ -35,7 +38,7 @@ final class JsonPaths {
   static @Nullable Integer index(String step) {
     String digits = Spaces.trim(step);
     try {
-      return digits.matches("[+-]?\\d+") ? Integer.valueOf(digits) : null;
+      return INTEGER.matcher(digits).matches() ? Integer.valueOf(digits) : null;
     } catch (NumberFormatException tooLarge) {
       return null;
     }

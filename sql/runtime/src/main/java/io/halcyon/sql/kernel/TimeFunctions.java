@@ -5,8 +5,10 @@ import io.halcyon.sql.numeric.Failures;
 import io.halcyon.sql.text.IntervalCut;
 import io.halcyon.sql.text.TimeZones;
 import io.halcyon.sql.text.scalar.Calendar;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.TimeWithZone;
+import java.time.ZoneId;
 
 /// Functions of `time` and `time with time zone`, and `AT TIME ZONE`.
 final class TimeFunctions {
@@ -109,9 +111,8 @@ final class TimeFunctions {
   }
 
   private static void zones(KernelTable table) {
-    table.two("timestamp_zone", (String zone, Long a) -> Timestamps.toUtc(a, TimeZones.find(zone)));
-    table.two(
-        "timestamptz_zone", (String zone, Long a) -> Timestamps.toLocal(a, TimeZones.find(zone)));
+    inNamedZone(table, "timestamp_zone", Timestamps::toUtc);
+    inNamedZone(table, "timestamptz_zone", Timestamps::toLocal);
     table.two("timestamp_izone", (Interval zone, Long a) -> shifted(a, -seconds(zone)));
     table.two("timestamptz_izone", (Interval zone, Long a) -> shifted(a, seconds(zone)));
     table.twoIn(
@@ -121,6 +122,17 @@ final class TimeFunctions {
           return moved(a, -east);
         });
     table.two("timetz_izone", (Interval zone, TimeWithZone a) -> moved(a, -(int) seconds(zone)));
+  }
+
+  private static void inNamedZone(
+      KernelTable table, String name, RowFunction.Two<Long, ZoneId> conversion) {
+    table.batches(
+        name,
+        PhysicalType.LONG,
+        _ -> {
+          var zones = new LastResult<>(TimeZones::find);
+          return (String zone, Long a) -> conversion.apply(a, zones.of(zone));
+        });
   }
 
   private static TimeWithZone moved(TimeWithZone time, int zoneSeconds) {

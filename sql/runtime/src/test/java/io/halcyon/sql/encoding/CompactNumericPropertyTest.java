@@ -7,6 +7,7 @@ import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.bytes.ValueCodec;
 import io.halcyon.sql.numeric.NumericArithmetic;
+import io.halcyon.sql.text.scalar.NumericText;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Numeric;
 import java.math.BigDecimal;
@@ -44,6 +45,17 @@ class CompactNumericPropertyTest {
       assertThat(written.toBytes()).isEqualTo(expected.toBytes());
       assertThat(ValueCodec.read(Types.NUMERIC, new ByteSource(written.toBytes())))
           .hasToString(number.toPlainString());
+    }
+  }
+
+  @SeededTest(runs = 5)
+  void textIsReadAsByBigDecimal(RandomGenerator random) {
+    for (int i = 0; i < 2_000; i++) {
+      String text = number(random).toPlainString();
+      text = random.nextBoolean() ? text : text.replaceFirst("^(-?)0\\.", "$1.");
+      text = random.nextBoolean() || text.startsWith("-") ? text : "+" + text;
+      text = random.nextBoolean() || text.contains(".") ? text : text + ".";
+      assertThat(NumericText.read(text).decimal()).isEqualTo(new BigDecimal(text));
     }
   }
 

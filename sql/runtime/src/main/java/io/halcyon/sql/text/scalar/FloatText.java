@@ -4,10 +4,14 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /// The text format of floats. The output is the shortest text that round-trips, with an exponent
 /// where C's `%g` would have one.
 public final class FloatText {
+  private static final Pattern HEX =
+      Pattern.compile("[+-]?0[xX][0-9a-fA-F]+(\\.[0-9a-fA-F]*)?(p[+-]?\\d+)?");
+
   private FloatText() {}
 
   /// Reads a `double precision`.
@@ -54,7 +58,7 @@ public final class FloatText {
 
   /// C's `strtod` reads hexadecimal digits too.
   private static boolean isHex(String text) {
-    return text.matches("[+-]?0[xX][0-9a-fA-F]+(\\.[0-9a-fA-F]*)?(p[+-]?\\d+)?");
+    return (text.indexOf('x') >= 0 || text.indexOf('X') >= 0) && HEX.matcher(text).matches();
   }
 
   private static RuntimeException outOfRange(String text, String typeName) {
@@ -94,7 +98,12 @@ public final class FloatText {
     if (extraDigits <= 0) {
       return rounded(new BigDecimal(value), 15 + extraDigits);
     }
-    return layout(shortest(Double.toString(value), value), 15);
+    String text = Double.toString(value);
+    if (text.indexOf('E') >= 0) {
+      return layout(shortest(text, value), 15);
+    }
+    // Between 0.001 and 10,000,000, no decimal of 17 digits lies halfway between two doubles.
+    return text.endsWith(".0") ? text.substring(0, text.length() - 2) : text;
   }
 
   /// Writes a `real`.

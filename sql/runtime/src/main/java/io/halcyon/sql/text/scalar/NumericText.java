@@ -5,6 +5,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.value.Numeric;
 import java.math.BigDecimal;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// Text of `numeric`.
 public final class NumericText {
@@ -13,10 +14,17 @@ public final class NumericText {
 
   public static final int SCALE_MAX = 16_383;
 
+  /// Any number of this many digits fits a `long`.
+  private static final int LONG_DIGITS = 18;
+
   private NumericText() {}
 
   /// Reads a decimal number, `NaN` or an infinity.
   public static Numeric read(String text) {
+    Numeric plain = plain(text);
+    if (plain != null) {
+      return plain;
+    }
     String trimmed = Spaces.trim(text);
     switch (trimmed.toLowerCase(Locale.ROOT)) {
       case "nan" -> {
@@ -36,6 +44,30 @@ public final class NumericText {
       throw IntegerText.invalid(text, "numeric");
     }
     return Numeric.of(bounded(trimmed));
+  }
+
+  /// Reads a short text that has only digits, a point and a sign; null for any other.
+  private static @Nullable Numeric plain(String text) {
+    if (text.length() > LONG_DIGITS) {
+      return null;
+    }
+    long unscaled = 0;
+    int digits = 0;
+    int point = -1;
+    for (int at = sign(text, 0); at < text.length(); at++) {
+      char c = text.charAt(at);
+      if (Spaces.isDigit(c)) {
+        unscaled = unscaled * 10 + (c - '0');
+        digits++;
+      } else if (c == '.' && point < 0) {
+        point = digits;
+      } else {
+        return null;
+      }
+    }
+    return digits == 0
+        ? null
+        : Numeric.of(text.charAt(0) == '-' ? -unscaled : unscaled, point < 0 ? 0 : digits - point);
   }
 
   private static BigDecimal bounded(String text) {
