@@ -5,6 +5,7 @@ import io.halcyon.sql.value.BitString;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Cube;
 import io.halcyon.sql.value.DenseVector;
+import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.ObjectVector;
@@ -17,6 +18,7 @@ import io.halcyon.sql.value.Tid;
 import io.halcyon.sql.value.TsQuery;
 import io.halcyon.sql.value.TsVector;
 import io.halcyon.sql.value.Vector;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// Estimates the heap size of rows and values. Stateless.
@@ -44,16 +46,18 @@ public final class SizeEstimator {
 
   /// Returns the size of a value, excluding its slot in a column.
   public static long ofValue(@Nullable Object value) {
+    // Frequent types come first, because the cases are tested in order.
     return switch (value) {
       case null -> 0;
       case String text -> OBJECT_BYTES + text.length();
+      case Numeric number -> OBJECT_BYTES + digits(number);
+      case Number _, UUID _, Interval _ -> OBJECT_BYTES;
       case Bytes(byte[] array) -> OBJECT_BYTES + array.length;
       case Tid tid -> 2L * OBJECT_BYTES + tid.number().bitLength() / Byte.SIZE;
       case DenseVector vector -> OBJECT_BYTES + (long) Float.BYTES * vector.dimensions();
       case BitString(String digits) -> OBJECT_BYTES + digits.length();
       case Cube cube -> 2 * (OBJECT_BYTES + (long) Double.BYTES * cube.dimensions());
       case ParsedQuery query -> 2L * OBJECT_BYTES * query.nodes();
-      case Numeric number -> OBJECT_BYTES + digits(number);
       case SqlArray array -> OBJECT_BYTES + of(array.elements());
       case TsVector vector -> OBJECT_BYTES * (1 + 3L * vector.lexemes().size() + vector.words());
       case TsQuery query -> OBJECT_BYTES * (1 + 2L * query.nodes()) + query.chars();

@@ -97,6 +97,7 @@ final class StoredJson {
     return false;
   }
 
+  @SuppressWarnings("JdkObsolete") // the interface that `Json.Members` has
   private static final class Members extends AbstractMap<String, Json>
       implements SortedMap<String, Json>, Json.Stored {
     private final String text;
