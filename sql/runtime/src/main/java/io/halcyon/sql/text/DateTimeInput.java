@@ -3,6 +3,7 @@ package io.halcyon.sql.text;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.value.TimeWithZone;
+import java.time.ZoneId;
 import org.jspecify.annotations.Nullable;
 
 /// Reads dates and times.
@@ -11,6 +12,10 @@ public final class DateTimeInput {
 
   /// Reads a `date`.
   public static Integer date(String text, SessionContext session) {
+    IsoDateTime iso = IsoDateTime.read(text);
+    if (iso != null) {
+      return Calendar.day(iso.localMicros());
+    }
     ParsedDateTime parts = new ParsedDateTime(text, "date", session.dateOrder(), false);
     if (parts.special != null) {
       long micros = special(parts, session);
@@ -48,6 +53,10 @@ public final class DateTimeInput {
 
   /// Reads a `timestamp`; a zone in it is ignored.
   public static Long timestamp(String text, SessionContext session) {
+    IsoDateTime iso = IsoDateTime.read(text);
+    if (iso != null) {
+      return iso.localMicros();
+    }
     ParsedDateTime parts = new ParsedDateTime(text, "timestamp", session.dateOrder(), false);
     if (parts.special != null) {
       return special(parts, session);
@@ -72,6 +81,10 @@ public final class DateTimeInput {
 
   /// Reads a `timestamp with time zone`.
   public static Long timestampWithZone(String text, SessionContext session) {
+    IsoDateTime iso = IsoDateTime.read(text);
+    if (iso != null) {
+      return toUtc(iso.localMicros(), iso.offset(), session.zone());
+    }
     ParsedDateTime parts =
         new ParsedDateTime(text, "timestamp with time zone", session.dateOrder(), false);
     if (parts.special != null) {
@@ -88,11 +101,13 @@ public final class DateTimeInput {
   }
 
   private static long toUtc(long local, ParsedDateTime parts, SessionContext session) {
-    @Nullable Integer offset = parts.offset;
-    if (offset != null) {
-      return local - offset * Calendar.MICROS_PER_SECOND;
-    }
-    return Calendar.toUtc(local, parts.zone == null ? session.zone() : parts.zone);
+    return toUtc(local, parts.offset, parts.zone == null ? session.zone() : parts.zone);
+  }
+
+  private static long toUtc(long local, @Nullable Integer offset, ZoneId zone) {
+    return offset == null
+        ? Calendar.toUtc(local, zone)
+        : local - offset * Calendar.MICROS_PER_SECOND;
   }
 
   private static ParsedDateTime timeOnly(String text, String typeName, SessionContext session) {
@@ -144,7 +159,7 @@ public final class DateTimeInput {
     if (offset != null) {
       return new TimeWithZone(micros, -offset);
     }
-    java.time.ZoneId zone = parts.zone == null ? session.zone() : parts.zone;
+    ZoneId zone = parts.zone == null ? session.zone() : parts.zone;
     long day =
         parts.date.isComplete()
             ? parts.date.days("time with time zone")
