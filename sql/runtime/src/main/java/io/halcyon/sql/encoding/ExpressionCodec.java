@@ -11,6 +11,7 @@ import io.halcyon.sql.error.Position;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
+import io.halcyon.sql.function.ZoneVariants;
 import io.halcyon.sql.kernel.Kernels;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -69,6 +70,7 @@ public final class ExpressionCodec {
   }
 
   private static final int ASCII_ONLY = 1 << 30;
+  private static final int IN_ZONE = 1 << 29;
 
   /// The text of a float depends on `extra_float_digits`, but its parsing does not.
   private static final Set<SqlType> WRITTEN_WITHOUT_SETTINGS =
@@ -95,7 +97,7 @@ public final class ExpressionCodec {
     return writes(expression, width, false);
   }
 
-  /// @param finalized whether all nodes know the casts through text
+  /// @param finalized whether all nodes know the casts through text and the {@link ZoneVariants}
   public static boolean writes(BoundExpression expression, int width, boolean finalized) {
     return writes(expression, width, finalized, 0);
   }
@@ -106,7 +108,9 @@ public final class ExpressionCodec {
         switch (expression) {
           case BoundExpression.Column column -> column.levelsUp() == 0 && column.index() < width;
           case BoundExpression.Call call ->
-              !call.variadicArray() && !SearchObjects.needsCatalog(call);
+              !call.variadicArray()
+                  && !SearchObjects.needsCatalog(call)
+                  && (finalized || !ZoneVariants.isVariant(call.function()));
           case BoundExpression.TextConversion(_, var type, _, var operand) ->
               finalized
                   && READ_WITHOUT_SETTINGS.contains(type)
@@ -148,9 +152,11 @@ public final class ExpressionCodec {
         && Functions.find(function.id()) != null;
   }
 
-  /// Only a finalized cluster has variants for ASCII.
+  /// Only a finalized cluster has variants for ASCII and for time zones.
   private static int code(Function function) {
-    return function.id() | (function.asciiOnly() ? ASCII_ONLY : 0);
+    return function.id()
+        | (function.asciiOnly() ? ASCII_ONLY : 0)
+        | (ZoneVariants.isVariant(function) ? IN_ZONE : 0);
   }
 
   /// Writes an expression that {@link #writes} has accepted.
@@ -388,7 +394,10 @@ public final class ExpressionCodec {
 
     private Function function() {
       int code = (int) in.unsigned();
-      Function function = Functions.find(code & ~ASCII_ONLY);
+      Function function = Functions.find(code & ~(ASCII_ONLY | IN_ZONE));
+      if (function != null && (code & IN_ZONE) != 0) {
+        function = ZoneVariants.of(function);
+      }
       if (function == null) {
         throw ValueCodec.corrupted("function");
       }

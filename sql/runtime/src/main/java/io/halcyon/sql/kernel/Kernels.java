@@ -4,6 +4,7 @@ import io.halcyon.sql.context.FieldCoercion;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Function;
+import io.halcyon.sql.function.ZoneVariants;
 import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Row;
@@ -84,7 +85,7 @@ public final class Kernels {
 
   /// Returns whether a function is built in, and implemented.
   public static boolean has(Function function) {
-    return TABLE.has(function.implementation());
+    return TABLE.has(ZoneVariants.original(function).implementation());
   }
 
   /// Returns whether each kernel of a function retains its last arguments, so that executions must
@@ -110,6 +111,9 @@ public final class Kernels {
                   types,
                   session);
       return new UserFunctionKernel(function, types, call);
+    }
+    if (ZoneVariants.isVariant(function)) {
+      return new ZoneKernel(of(ZoneVariants.original(function), types));
     }
     if (function.asciiOnly()) {
       String name = function.implementation();

@@ -3,6 +3,7 @@ package io.halcyon.sql.engine.query;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.SessionRunner;
 import io.halcyon.sql.error.SqlError;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What shards evaluate gives what the router would have given.
@@ -233,6 +235,50 @@ class PushdownTest {
     assertThat(sql.ask("create index on z (id) where " + condition).error())
         .extracting(error -> error.sqlState())
         .isEqualTo("42P17");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'''UTC''', true",
+    "'''America/New_York''', true",
+    "'''Australia/Lord_Howe''', true",
+    "'''+05:45''', true",
+    "-3.5, true",
+    "'''AAA3BBB,M3.2.0,M11.1.0''', false"
+  })
+  void shardsEvaluateInTheSessionsTimeZone(String zone, boolean pushed) {
+    SessionRunner sql = new SessionRunner();
+    sql.run("create table z (id int primary key, seen timestamptz, day date)");
+    sql.run(
+        "insert into z select i, timestamptz '2024-03-09Z' + i * interval '71 s', date '2024-03-10'"
+            + " from generate_series(1, 3000) i");
+    sql.run("insert into z values (0, 'infinity', null), (-1, null, null)");
+    sql.run("set time zone " + zone);
+
+    for (String query :
+        List.of(
+            "select date_trunc('day', seen), count(*) from z group by 1 order by 1",
+            "select seen::date, max(extract(hour from seen)), min(date_part('timezone', seen)),"
+                + " max(seen + interval '1 day'), min(seen::time), max(seen::timestamp),"
+                + " min(day::timestamptz), count(*) filter (where seen < day)"
+                + " from z group by 1 order by 1",
+            "select count(*) from z where seen::date = '2024-03-10' and seen - interval '1 day'"
+                + " >= timestamp '2024-03-09 03:00'",
+            "select id from z order by seen::time desc, id limit 3")) {
+      sql.storage.evaluates = false;
+      List<String> expected = sql.run(query);
+      sql.storage.evaluates = true;
+      assertThat(bytesFromShards(sql, query, expected) < 3_000).as(query).isEqualTo(pushed);
+      sql.storage.level = Finalization.BEFORE;
+      assertThat(bytesFromShards(sql, query, expected)).as(query).isGreaterThan(3_000);
+      sql.storage.level = Finalization.AFTER;
+    }
+  }
+
+  private static long bytesFromShards(SessionRunner sql, String query, List<String> expected) {
+    sql.storage.evaluatedPages.clear();
+    assertThat(sql.run(query)).as(query).isEqualTo(expected);
+    return sql.storage.evaluatedPages.stream().mapToLong(bytes -> bytes).sum();
   }
 
   @Test

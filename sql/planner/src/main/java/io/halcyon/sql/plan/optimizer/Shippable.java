@@ -14,11 +14,13 @@ import io.halcyon.sql.evaluate.Folding;
 import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.fragment.Partials;
 import io.halcyon.sql.fragment.StateCodec;
+import io.halcyon.sql.fragment.ZoneInliner;
 import io.halcyon.sql.plan.logical.PredicateSimplifier;
 import io.halcyon.sql.plan.physical.PhysicalOperator;
 import io.halcyon.sql.plan.physical.PhysicalPlan;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -59,11 +61,16 @@ final class Shippable {
   /// Returns whether shards can aggregate partially.
   static boolean groups(BoundQuery.Group group) {
     return GroupStates.streams(group)
-        && all(group.keys())
+        && all(Lists.map(group.keys(), Shippable::withZone))
         && group.keys().stream()
             .allMatch(key -> Partials.isModest(key) && StateCodec.writes(key.type()))
         && group.aggregates().stream()
-            .allMatch(each -> Partials.exist((BoundExpression.Aggregate) folded(each), true));
+            .allMatch(
+                each -> Partials.exist((BoundExpression.Aggregate) folded(withZone(each)), true));
+  }
+
+  private static BoundExpression withZone(BoundExpression expression) {
+    return ZoneInliner.inline(expression, ZoneOffset.UTC);
   }
 
   /// During an upgrade execution may refuse more, and then falls back to the router.
