@@ -16,7 +16,7 @@ public record SystemRow(Map<String, Integer> ordinals, @Nullable Object[] values
   /// @param table a name in `pg_catalog` if it begins with `pg_`, otherwise in `information_schema`
   public static List<SystemRow> of(String table, CatalogSnapshot catalog, SessionContext session) {
     SystemTable source = SystemTables.named(table);
-    SystemRows rows = new SystemRows(source.relation());
+    SystemRows rows = new SystemRows(source.relation(), null);
     source.source().fill(catalog, session, rows);
     return rows.named();
   }

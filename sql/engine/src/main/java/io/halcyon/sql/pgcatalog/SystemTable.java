@@ -78,7 +78,13 @@ public record SystemTable(
   }
 
   public List<@Nullable Object[]> rows(CatalogSnapshot catalog, SessionContext session) {
-    SystemRows rows = new SystemRows(relation);
+    return rows(catalog, session, null);
+  }
+
+  /// @param conditions allow the source to leave out rows that do not meet them
+  List<@Nullable Object[]> rows(
+      CatalogSnapshot catalog, SessionContext session, @Nullable ScanConditions conditions) {
+    SystemRows rows = new SystemRows(relation, conditions);
     source.fill(catalog, session, rows);
     return rows.list();
   }

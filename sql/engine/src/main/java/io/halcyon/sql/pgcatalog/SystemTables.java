@@ -25,10 +25,12 @@ import io.halcyon.sql.value.BatchSource;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.function.DoublePredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +65,7 @@ public final class SystemTables implements Tables {
   private final Supplier<CatalogSnapshot> catalog;
   // Caches the rows of each table read, because a join may open a table repeatedly.
   private final Map<Long, Batch> read = new HashMap<>();
+  private final Set<Long> opened = new HashSet<>();
 
   /// @param stored reads all other tables
   public SystemTables(Tables stored, Supplier<CatalogSnapshot> catalog) {
@@ -169,8 +172,7 @@ public final class SystemTables implements Tables {
       return stored.open(access, path, context);
     }
     List<OutputColumn> columns = relation.outputs();
-    Batch rows =
-        read.computeIfAbsent(relation.id(), id -> Batches.of(rows(id, context.session()), columns));
+    Batch rows = candidates(access, context);
     if (rows.size() > 0) {
       rows = Conjunction.folded(access.conditions(), columns.size(), context).filter(rows, context);
     }
@@ -181,10 +183,27 @@ public final class SystemTables implements Tables {
     return BatchSource.of(new Batch(rows.size(), wanted));
   }
 
-  private List<@Nullable Object[]> rows(long id, SessionContext session) {
+  /// Returns at least the rows that meet a scan's conditions. Only a table's first scan builds just
+  /// those, because many may follow.
+  private Batch candidates(TableAccess access, EvaluationContext context) {
+    long id = access.relation().id();
+    Batch rows = read.get(id);
+    if (rows == null) {
+      var conditions =
+          new ScanConditions(opened.add(id) ? access.conditions() : List.of(), context);
+      rows = Batches.of(rows(id, context.session(), conditions), access.relation().outputs());
+      if (!conditions.wereTested()) {
+        read.put(id, rows);
+      }
+    }
+    return rows;
+  }
+
+  private List<@Nullable Object[]> rows(
+      long id, SessionContext session, ScanConditions conditions) {
     SystemTable table = BY_ID.get(id);
     if (table != null) {
-      return table.rows(catalog.get(), session);
+      return table.rows(catalog.get(), session, conditions);
     }
     SequencePosition position = session.services().sequences().position(id);
     return List.<@Nullable Object[]>of(new Object[] {position.last(), 0L, position.called()});

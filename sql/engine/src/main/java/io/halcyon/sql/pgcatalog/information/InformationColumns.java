@@ -8,6 +8,7 @@ import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
+import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
@@ -62,15 +63,22 @@ final class InformationColumns {
   }
 
   private void columns() {
-    for (SystemTable table : SystemTables.all()) {
-      RelationDescriptor relation = table.relation();
+    List<RelationDescriptor> system = Lists.map(SystemTables.all(), SystemTable::relation);
+    for (RelationDescriptor relation :
+        rows.wanted(
+            rows.wanted(system, "table_name", RelationDescriptor::name),
+            "table_schema",
+            RelationDescriptor::schema)) {
       int number = 1;
       for (RelationDescriptor.Column column : relation.columns()) {
         column(relation.schema(), relation.name(), column.name(), number++, column.type(), -1);
       }
     }
     PrivilegeChecker user = PrivilegeChecker.of(catalog, session);
-    for (Descriptor descriptor : InformationVisibility.COLUMNS.visibleObjects(catalog, session)) {
+    for (Relation descriptor :
+        Lists.filter(
+            rows.wantedRelations(catalog),
+            each -> InformationVisibility.COLUMNS.isVisibleTo(user, each.id()))) {
       if (descriptor instanceof TableDescriptor table && table.materialized() == null) {
         Lists.filter(
                 DdlDeparser.visibleColumns(table),
@@ -237,10 +245,8 @@ final class InformationColumns {
     boolean always = column.generated() == ColumnDescriptor.Generated.IDENTITY_ALWAYS;
     var _ =
         rows.set("is_identity", "YES").set("identity_generation", always ? "ALWAYS" : "BY DEFAULT");
-    for (Descriptor descriptor : catalog.all()) {
-      if (descriptor instanceof SequenceDescriptor sequence
-          && sequence.ownerTable() == table.id()
-          && sequence.ownerColumn() == column.id()) {
+    for (SequenceDescriptor sequence : catalog.sequencesOf(table.id())) {
+      if (sequence.ownerColumn() == column.id()) {
         var _ =
             rows.set("identity_start", Long.toString(sequence.start()))
                 .set("identity_increment", Long.toString(sequence.increment()))

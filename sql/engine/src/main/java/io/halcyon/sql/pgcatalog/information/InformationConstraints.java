@@ -11,6 +11,7 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.pgcatalog.InformationVisibility;
@@ -43,11 +44,11 @@ final class InformationConstraints {
 
   static List<SystemTable> tables() {
     return List.of(
-        table(
+        byTable(
             "table_constraints",
             InformationVisibility.CONSTRAINTS,
             InformationConstraints::constraints),
-        table(
+        byTable(
             "key_column_usage", InformationVisibility.COLUMNS, InformationConstraints::keyColumns),
         table(
             "referential_constraints",
@@ -63,6 +64,22 @@ final class InformationConstraints {
             (catalog, session, rows) ->
                 new InformationConstraints(catalog, session, rows).ofDomains()),
         table("constraint_table_usage", InformationConstraints::usedTables));
+  }
+
+  /// Returns a view in which a constraint's rows name its own table.
+  private static SystemTable byTable(
+      String name, InformationVisibility visibility, TableRowSource ofTable) {
+    return SystemTable.of(
+        "information_schema." + name,
+        (catalog, session, rows) -> {
+          InformationConstraints all = new InformationConstraints(catalog, session, rows);
+          for (Relation relation : rows.wantedRelations(catalog)) {
+            if (relation instanceof TableDescriptor table
+                && visibility.isVisibleTo(all.user, table.id())) {
+              ofTable.fill(all, table);
+            }
+          }
+        });
   }
 
   private static SystemTable table(

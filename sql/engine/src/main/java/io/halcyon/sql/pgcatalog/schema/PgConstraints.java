@@ -38,18 +38,16 @@ final class PgConstraints {
   }
 
   private static void indexes(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    for (Descriptor descriptor : catalog.all()) {
-      if (descriptor instanceof TableDescriptor table) {
-        DdlDeparser.visibleIndexes(table)
-            .forEach(index ->
-                index(
-                    rows,
-                    table,
-                    index,
-                    text ->
-                        ExpressionDeparser.deparseParenthesized(
-                            text, table, session.searchPath(), catalog)));
-      }
+    for (TableDescriptor table : rows.wantedTables(catalog, "indrelid")) {
+      DdlDeparser.visibleIndexes(table)
+          .forEach(index ->
+              index(
+                  rows,
+                  table,
+                  index,
+                  text ->
+                      ExpressionDeparser.deparseParenthesized(
+                          text, table, session.searchPath(), catalog)));
     }
   }
 
@@ -113,7 +111,9 @@ final class PgConstraints {
 
   private static void constraints(
       CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    for (Descriptor descriptor : catalog.all()) {
+    for (Descriptor descriptor :
+        rows.wanted(
+            catalog.all(), "conrelid", each -> each instanceof TableDescriptor ? each.id() : 0)) {
       if (descriptor instanceof DomainDescriptor domain) {
         for (CheckDescriptor check : domain.checks()) {
           constraint(rows, check.id(), check.name(), "c", domain.schema(), 0);

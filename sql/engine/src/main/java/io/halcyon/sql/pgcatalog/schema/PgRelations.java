@@ -34,6 +34,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// `pg_class`, `pg_attribute` and `pg_attrdef`. Stateless.
 final class PgRelations {
@@ -72,7 +74,8 @@ final class PgRelations {
   }
 
   private static void classes(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    for (SystemTable table : SystemTables.all()) {
+    for (SystemTable table :
+        rows.wanted(wantedSystemTables(rows, "oid"), "relname", each -> each.relation().name())) {
       RelationDescriptor relation = table.relation();
       int width = relation.columns().size();
       long schema = SystemOids.schemaId(relation.schema(), catalog);
@@ -85,7 +88,8 @@ final class PgRelations {
               .set("relreplident", "n")
               .set("relacl", PgInitialPrivileges.of(table, catalog, session));
     }
-    for (Descriptor descriptor : catalog.all()) {
+    List<Descriptor> byOid = rows.wantedByAny(catalog.all(), "oid", PgRelations::relationIds);
+    for (Descriptor descriptor : rows.wantedByAny(byOid, "relname", PgRelations::relationNames)) {
       switch (descriptor) {
         case TableDescriptor table -> table(rows, table, catalog, session);
         case ViewDescriptor view -> {
@@ -118,6 +122,29 @@ final class PgRelations {
         }
       }
     }
+  }
+
+  private static List<SystemTable> wantedSystemTables(SystemRows rows, String oidColumn) {
+    return rows.wanted(SystemTables.all(), oidColumn, table -> table.relation().id());
+  }
+
+  /// Returns the OIDs that an object's rows of `pg_class` may have.
+  private static List<?> relationIds(Descriptor object) {
+    return withIndexes(
+        object,
+        object instanceof CompositeDescriptor type ? type.relationId() : object.id(),
+        IndexDescriptor::id);
+  }
+
+  private static List<?> relationNames(Descriptor object) {
+    return withIndexes(object, object.name(), IndexDescriptor::name);
+  }
+
+  private static <V> List<V> withIndexes(
+      Descriptor object, V own, Function<IndexDescriptor, V> ofIndex) {
+    return object instanceof TableDescriptor table
+        ? Stream.concat(Stream.of(own), table.indexes().stream().map(ofIndex)).toList()
+        : List.of(own);
   }
 
   private static void setOwnerAndAcl(
@@ -199,8 +226,9 @@ final class PgRelations {
   }
 
   private static void attributes(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    SystemTables.all().forEach(table -> columns(rows, table.relation()));
-    for (Descriptor descriptor : catalog.all()) {
+    wantedSystemTables(rows, "attrelid").forEach(table -> columns(rows, table.relation()));
+    for (Descriptor descriptor :
+        rows.wantedByAny(catalog.all(), "attrelid", PgRelations::relationIds)) {
       switch (descriptor) {
         case TableDescriptor table -> {
           columns(rows, table, catalog, session);
@@ -370,18 +398,16 @@ final class PgRelations {
   }
 
   private static void defaults(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    for (Descriptor descriptor : catalog.all()) {
-      if (descriptor instanceof TableDescriptor table) {
-        for (ColumnDescriptor column : DdlDeparser.visibleColumns(table)) {
-          if (column.defaultText() != null && !column.identity()) {
-            String text = DefaultValueDeparser.of(table, column, session.searchPath(), catalog);
-            var _ =
-                rows.next()
-                    .set("oid", defaultId(table, column))
-                    .set("adrelid", table.id())
-                    .set("adnum", column.id())
-                    .set("adbin", text);
-          }
+    for (TableDescriptor table : rows.wantedTables(catalog, "adrelid")) {
+      for (ColumnDescriptor column : DdlDeparser.visibleColumns(table)) {
+        if (column.defaultText() != null && !column.identity()) {
+          String text = DefaultValueDeparser.of(table, column, session.searchPath(), catalog);
+          var _ =
+              rows.next()
+                  .set("oid", defaultId(table, column))
+                  .set("adrelid", table.id())
+                  .set("adnum", column.id())
+                  .set("adbin", text);
         }
       }
     }
