@@ -43,7 +43,6 @@ import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.printer.Spelling;
-import io.halcyon.sql.reference.TextBinder;
 import io.halcyon.sql.reference.TextPrinter;
 import io.halcyon.sql.reference.TextResolver;
 import io.halcyon.sql.table.dml.ForeignKeyTypes;
@@ -241,11 +240,8 @@ final class TypeChanger {
                   .formatted(views.getFirst().described(), column.name()));
     }
     CatalogSnapshot catalog = editor.snapshot();
-    for (StoredText text : StoredTexts.of(table)) {
-      if (text.kind() == StoredText.Kind.TRIGGER_CONDITION
-          && Lists.any(
-              TextBinder.bind(text, catalog).references(),
-              each -> each.isColumn(table.id(), column.id()))) {
+    for (StoredText text : catalog.references().textsReading(table.id(), column.id())) {
+      if (text.kind() == StoredText.Kind.TRIGGER_CONDITION && text.owner().id() == table.id()) {
         throw new SqlError(
                 SqlState.FEATURE_NOT_SUPPORTED,
                 "cannot alter type of a column used in a trigger definition")
@@ -258,11 +254,7 @@ final class TypeChanger {
                         table.name(),
                         column.name()));
       }
-    }
-    for (StoredText text : catalog.references().textsUsing(table.id())) {
-      if (text.owner() instanceof FunctionDescriptor function
-          && Lists.any(
-              catalog.references().of(text), each -> each.isColumn(table.id(), column.id()))) {
+      if (text.owner() instanceof FunctionDescriptor function) {
         throw new SqlError(
                 SqlState.FEATURE_NOT_SUPPORTED,
                 "cannot alter type of a column used by a function or procedure")
