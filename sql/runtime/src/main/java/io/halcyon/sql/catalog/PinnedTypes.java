@@ -58,9 +58,10 @@ record PinnedTypes(CatalogSnapshot catalog, List<FunctionDescriptor> functions) 
   /// Returns the users' types that the functions may handle, and those that they are made of.
   private Set<Descriptor> reachable(List<SqlType> passed) {
     Deque<SqlType> left = new ArrayDeque<>(passed);
+    var types = new PinnedFunctions(catalog).typesAndCollations();
     for (FunctionDescriptor function : functions) {
       UnboundNames names = UnboundNames.of(function, catalog);
-      for (Descriptor each : new PinnedFunctions(catalog).typesAndCollations()) {
+      for (Descriptor each : types) {
         if (each instanceof UserDefinedType type
             && (function.has(type) || names.hasType(type.name()))) {
           left.add(catalog.type(type.id()));
