@@ -1,6 +1,7 @@
 package io.halcyon.sql.storage;
 
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.storage.StorageReads.ScanPage;
 import io.halcyon.sql.storage.StorageReads.ScanRequest;
 import java.util.Arrays;
@@ -9,10 +10,17 @@ import java.util.function.BiConsumer;
 
 /// Reads all keys with a prefix, a page at a time. Stateless.
 public final class PrefixScan {
-  private static final int PAGE = 500;
+  /// The number of keys of one request.
+  public static final int PAGE = 500;
+
   private static final byte[] NO_PART = new byte[0];
 
   private PrefixScan() {}
+
+  /// Returns the range of the keys with a prefix and without a distribution part.
+  public static KeyRange range(byte[] prefix) {
+    return new KeyRange(prefix, StoredKey.prefixEnd(prefix), NO_PART);
+  }
 
   /// Passes the keys and their values to a consumer, in key order.
   ///

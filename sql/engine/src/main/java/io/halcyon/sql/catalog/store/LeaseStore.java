@@ -3,14 +3,19 @@ package io.halcyon.sql.catalog.store;
 import io.halcyon.core.key.KeyDecoder;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.key.KeyType;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.storage.PrefixScan;
 import io.halcyon.sql.storage.StorageReads;
+import io.halcyon.sql.storage.StorageReads.RangePart;
+import io.halcyon.sql.storage.StorageReads.RangesRequest;
 import io.halcyon.sql.storage.StorageWrites;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 
 /// Stores catalog leases, fences against them, and the keys of table metadata locks next to the
 /// catalog, on its shard.
@@ -35,6 +40,25 @@ public final class LeaseStore {
   /// Returns all leases, including expired ones.
   public static List<ExpiringEntry> leases(StorageReads transaction) {
     return all(transaction, CatalogIndex.LEASES);
+  }
+
+  /// Like {@link #leases}, and reads the catalog version in the same request. A change of the
+  /// catalog therefore commits above the transaction's snapshot.
+  public static List<ExpiringEntry> leasesReadingVersion(StorageReads transaction) {
+    List<KeyRange> ranges =
+        Lists.map(
+            List.of(CatalogIndex.VERSION, CatalogIndex.LEASES),
+            index -> PrefixScan.range(index.key().toBytes()));
+    List<RangePart> parts =
+        transaction.scanAll(new RangesRequest(ranges, PrefixScan.PAGE, PrefixScan.PAGE + 1, false));
+    if (Lists.any(parts, part -> part.rest() != null || part.keys().size() >= PrefixScan.PAGE)) {
+      var _ = CatalogStore.version(transaction);
+      return leases(transaction);
+    }
+    RangePart leases = parts.getLast();
+    return IntStream.range(0, leases.keys().size())
+        .mapToObj(i -> parse(leases.keys().get(i), leases.values().get(i)))
+        .toList();
   }
 
   /// Returns all fences, including expired ones.
@@ -94,15 +118,13 @@ public final class LeaseStore {
   private static List<ExpiringEntry> all(StorageReads transaction, CatalogIndex index) {
     List<ExpiringEntry> all = new ArrayList<>();
     PrefixScan.forEach(
-        transaction,
-        index.key().toBytes(),
-        (key, value) -> {
-          ByteBuffer fields = ByteBuffer.wrap(value);
-          all.add(
-              new ExpiringEntry(
-                  key, fields.getLong(), fields.hasRemaining() ? fields.getLong() : 0));
-        });
+        transaction, index.key().toBytes(), (key, value) -> all.add(parse(key, value)));
     return all;
+  }
+
+  private static ExpiringEntry parse(byte[] key, byte[] value) {
+    ByteBuffer fields = ByteBuffer.wrap(value);
+    return new ExpiringEntry(key, fields.getLong(), fields.hasRemaining() ? fields.getLong() : 0);
   }
 
   private static byte[] key(CatalogIndex index, long id) {

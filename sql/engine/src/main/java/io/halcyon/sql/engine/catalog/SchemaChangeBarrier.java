@@ -436,8 +436,7 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   /// Returns the timestamp of a snapshot in which no lease is valid; 0 if one still is.
   private long timestampWithoutLeases() {
     return storage.readSnapshot(transaction -> {
-      var _ = CatalogStore.version(transaction);
-      List<LeaseStore.ExpiringEntry> stored = LeaseStore.leases(transaction);
+      List<LeaseStore.ExpiringEntry> stored = LeaseStore.leasesReadingVersion(transaction);
       boolean held =
           timedLeases.anyMayBeInUse(stored)
               || Lists.any(stored, lease -> lease.until() >= transaction.readTimestamp());
