@@ -2,8 +2,10 @@ package io.halcyon.raftstorage.engine.read;
 
 import io.halcyon.core.key.Hashes;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.wire.PairReader;
 import io.halcyon.raftstorage.entry.EffectKind;
 import io.halcyon.raftstorage.entry.EntryReader;
+import io.halcyon.raftstorage.entry.Ingestion;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
@@ -34,15 +36,46 @@ public final class PrefixTimestamps {
     entry.rewind();
     while (entry.next()) {
       EffectKind kind = entry.kind();
-      if (kind == EffectKind.LOAD || kind == EffectKind.INGEST || kind == EffectKind.RECORD_PUT) {
+      if (kind == EffectKind.PUT || kind == EffectKind.DELETE) {
+        raise(entry.buffer(), entry.keyOffset(), entry.keyLength(), entry.timestamp());
+      } else if (kind == EffectKind.LOAD) {
+        PairReader pairs = new PairReader(entry.buffer(), entry.valueOffset(), entry.valueLength());
+        while (pairs.next()) {
+          raise(entry.buffer(), pairs.keyOffset(), pairs.keyLength(), greatest);
+        }
+      } else if (kind == EffectKind.INGEST) {
+        Ingestion file = Ingestion.at(entry);
+        raiseBetween(file.first(), file.last(), greatest);
+      } else if (kind == EffectKind.RECORD_PUT) {
         globalLastWrite = Math.max(globalLastWrite, greatest);
-      } else if ((kind == EffectKind.PUT || kind == EffectKind.DELETE)
-          && entry.keyLength() >= PREFIX_BYTES) {
-        int slot = slot(entry.buffer(), entry.keyOffset());
-        lastWrites.set(slot, Math.max(lastWrites.get(slot), entry.timestamp()));
       }
     }
     entry.rewind();
+  }
+
+  private void raise(byte[] buffer, int offset, int length, long timestamp) {
+    if (length >= PREFIX_BYTES) {
+      int slot = slot(buffer, offset);
+      if (lastWrites.get(slot) < timestamp) {
+        lastWrites.set(slot, timestamp);
+      }
+    }
+  }
+
+  /// Raises the bounds of all keys from `first` to `last`. Their prefixes are listed if they differ
+  /// only in the last byte, as those of a table's indexes do.
+  private void raiseBetween(byte[] first, byte[] last, long timestamp) {
+    int varying = PREFIX_BYTES - 1;
+    if (Math.min(first.length, last.length) < PREFIX_BYTES
+        || !Arrays.equals(first, 0, varying, last, 0, varying)) {
+      globalLastWrite = Math.max(globalLastWrite, timestamp);
+      return;
+    }
+    byte[] prefix = Arrays.copyOf(first, PREFIX_BYTES);
+    for (int each = first[varying] & 0xFF; each <= (last[varying] & 0xFF); each++) {
+      prefix[varying] = (byte) each;
+      raise(prefix, 0, PREFIX_BYTES, timestamp);
+    }
   }
 
   /// Returns an upper bound on the timestamps of all versions and deletions in a range, or

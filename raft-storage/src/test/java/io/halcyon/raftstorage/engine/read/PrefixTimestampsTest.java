@@ -4,13 +4,17 @@ import static io.halcyon.raftstorage.engine.StoreFixture.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.testing.SeededTest;
+import io.halcyon.core.wire.PairWriter;
 import io.halcyon.raftstorage.engine.StoreFixture;
+import io.halcyon.raftstorage.entry.Ingestion;
+import io.halcyon.raftstorage.entry.SstFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -82,13 +86,41 @@ class PrefixTimestampsTest {
   }
 
   @Test
-  void writesElsewhereLeaveAMarkAloneAndLoadsRaiseAll() {
+  void writesAndLoadsElsewhereLeaveAMarkAlone() {
     PrefixTimestamps timestamps = new PrefixTimestamps(1);
     timestamps.raise(
         StoreFixture.entry(1, entry -> StoreFixture.put(entry, "table-a1", 5, "v")), 5);
     assertThat(timestamps.lastWrite(bytes("table-a"), bytes("table-b"))).isEqualTo(5);
     assertThat(timestamps.lastWrite(bytes("table-b"), bytes("table-c"))).isEqualTo(1);
-    timestamps.raise(StoreFixture.entry(1, entry -> entry.load(new byte[0], 7)), 7);
-    assertThat(timestamps.lastWrite(bytes("table-b"), bytes("table-c"))).isEqualTo(7);
+    PairWriter pairs = new PairWriter();
+    pairs.add(bytes("table-d1"), bytes("v"));
+    pairs.add(bytes("table-b1"), bytes("v"));
+    timestamps.raise(StoreFixture.entry(1, entry -> entry.load(pairs.toBytes(), 7)), 7);
+    assertThat(marks(timestamps)).containsExactly(5L, 7L, 1L, 7L, 1L);
+  }
+
+  @Test
+  void aFileRaisesTheMarksOfAllKeysThatItMayHave() {
+    PrefixTimestamps timestamps = new PrefixTimestamps(1);
+
+    ingest(timestamps, "table-b5", "table-d1", 2);
+    assertThat(marks(timestamps)).containsExactly(1L, 2L, 2L, 2L, 1L);
+    ingest(timestamps, "table-e1", "table-e2", 3);
+    assertThat(marks(timestamps)).containsExactly(1L, 2L, 2L, 2L, 3L);
+    ingest(timestamps, "table+z", "table.a", 4);
+    assertThat(marks(timestamps)).containsOnly(4L);
+    ingest(timestamps, "table-", "table-z", 5);
+    assertThat(marks(timestamps)).containsOnly(5L);
+  }
+
+  private static void ingest(PrefixTimestamps timestamps, String first, String last, long at) {
+    var file = new Ingestion(new SstFile(1, 1, 0), at, bytes(first), bytes(last));
+    timestamps.raise(StoreFixture.entry(1, entry -> entry.ingest(file)), at);
+  }
+
+  private static List<Long> marks(PrefixTimestamps timestamps) {
+    return Stream.of("a", "b", "c", "d", "e")
+        .map(each -> timestamps.lastWrite(bytes("table-" + each), bytes("table-" + each + "9")))
+        .toList();
   }
 }
