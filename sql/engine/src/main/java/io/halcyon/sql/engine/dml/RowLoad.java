@@ -44,6 +44,9 @@ public final class RowLoad implements AutoCloseable {
   /// With fewer rows, a bulk load is not worth its two round trips.
   public static final int ROWS_MIN = 5_000;
 
+  /// The same for an inverted index, in which a row has many entries.
+  private static final int INVERTED_ROWS_MIN = ROWS_MIN / 10;
+
   /// Replacing an empty table is DDL, which may abort other transactions. It is therefore used only
   /// for loads that would hardly fit into a transaction.
   private static final int ROWS_MIN_TO_REPLACE = 100_000;
@@ -210,7 +213,7 @@ public final class RowLoad implements AutoCloseable {
     count += rows.size();
     bytes += SizeEstimator.of(rows);
     boolean replaces = purpose == Purpose.REPLACE;
-    if (count < (replaces ? ROWS_MIN_TO_REPLACE : ROWS_MIN) && bytes < BUFFERED_BYTES_MAX) {
+    if (count < rowsMin() && bytes < BUFFERED_BYTES_MAX) {
       return;
     }
     if (!replaces || tryDropEmptyStorage()) {
@@ -219,6 +222,17 @@ public final class RowLoad implements AutoCloseable {
       mayLoad = false;
       writeBuffered();
     }
+  }
+
+  private int rowsMin() {
+    return switch (purpose) {
+      case REPLACE -> ROWS_MIN_TO_REPLACE;
+      case FILL_INDEX ->
+          transaction.layout(table).indexNumbered(index).index().inverted()
+              ? INVERTED_ROWS_MIN
+              : ROWS_MIN;
+      case INSERT, REWRITE, MATERIALIZE -> ROWS_MIN;
+    };
   }
 
   /// Drops the table's storage if it is empty, and returns whether it was. The commit validates
