@@ -102,6 +102,12 @@ public final class JobStore {
     transaction.delete(key(CatalogIndex.JOB_RUNS, id));
   }
 
+  /// Removes the run of a job that the transaction ends, without a conflict with the renewals since
+  /// its snapshot. A later renewal fails, because it validates its read of the job.
+  public static void removeRunWithEnd(StorageWrites transaction, int id) {
+    transaction.putDerived(key(CatalogIndex.JOB_RUNS, id), null);
+  }
+
   /// Ends a job that the transaction has read.
   ///
   /// @param problem null if the job succeeded

@@ -5,7 +5,8 @@ import io.halcyon.sql.storage.Storage;
 
 /// Allocates ids for the objects that one transaction creates. The ids are taken in separate
 /// transactions, so that concurrent DDL does not contend on the counter. The batch size grows with
-/// the number of ids used. Unused ids are lost. Owned by one thread.
+/// the number of ids used. Unused ids are lost, unless {@link SpareObjectIds} passes them on. Owned
+/// by one thread at a time.
 public final class ObjectIds {
   private static final int AHEAD_MAX = 64;
 
@@ -21,13 +22,18 @@ public final class ObjectIds {
   private int usedColocated;
   private boolean expectsColocated;
 
-  public ObjectIds(Storage storage) {
+  ObjectIds(Storage storage) {
     this.storage = storage;
   }
 
   /// Hints that about `count` ids will be needed.
   public void expect(int count) {
     expected = Math.max(expected, count);
+  }
+
+  void forgetHints() {
+    expected = 0;
+    expectsColocated = false;
   }
 
   /// Allocates consecutive ids, and returns the first.
@@ -50,7 +56,7 @@ public final class ObjectIds {
       }
     }
     expectsColocated = false;
-    used += count;
+    used = Math.min(used + count, AHEAD_MAX);
     next += count;
     return next - count;
   }

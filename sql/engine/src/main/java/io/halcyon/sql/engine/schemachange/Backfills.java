@@ -135,7 +135,8 @@ public final class Backfills {
         checkCancelled);
   }
 
-  private long estimatedRows(TableDescriptor table) {
+  /// Returns the number of rows in the table's statistics; 0 if it has none.
+  long estimatedRows(TableDescriptor table) {
     TableStatistics known = statistics.of(table.id());
     return known == null ? 0 : known.rows();
   }

@@ -354,6 +354,7 @@ public final class JobAttempt implements AutoCloseable {
       }
       runner.complete(before, changed, pass, session);
       JobStore.end(transaction.storage(), job, pass == null ? 0 : pass.rows(), drawn(), null);
+      JobStore.removeRunWithEnd(transaction.storage(), job.id());
       var _ = transaction.commit(Long.MAX_VALUE);
       modifications.add(transaction.tableModifier().modifiedRows().counts());
     } catch (HalcyonException e) {

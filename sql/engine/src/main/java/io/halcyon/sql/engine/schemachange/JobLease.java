@@ -293,7 +293,7 @@ public final class JobLease implements AutoCloseable {
     });
   }
 
-  /// Removes the run record after the job has succeeded.
+  /// Removes the run record after a move has succeeded.
   synchronized void removeRunRecord() {
     storage.update(transaction -> JobStore.removeRun(transaction, job.id()));
   }

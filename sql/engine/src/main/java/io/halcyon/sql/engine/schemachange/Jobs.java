@@ -312,7 +312,9 @@ public final class Jobs implements AutoCloseable {
       SqlError problem = outcome.problem();
       boolean interrupted = problem != null && isTransient(problem);
       if (problem == null) {
-        lease.removeRunRecord();
+        if (job.move() != null) {
+          lease.removeRunRecord();
+        }
       } else if (interrupted) {
         String trouble = redacted(job, problem).orElse(problem).message();
         lease.renew(_ -> lease.run().interruptedBy(trouble));

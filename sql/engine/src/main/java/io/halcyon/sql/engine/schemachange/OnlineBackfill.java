@@ -39,8 +39,8 @@ final class OnlineBackfill implements AutoCloseable {
   /// Catching up stops when a round has at most this many changed rows.
   private static final int ROWS_OF_LAST_ROUND = 200;
 
-  /// Shards scan this many rows for changes sooner than a watch reports.
-  private static final int ROWS_OF_QUICK_SCAN = 50_000;
+  /// Beyond this many rows, a scan for changes would cost much, and the wait for a watch little.
+  private static final int ROWS_OF_QUICK_SCAN = 500_000;
 
   /// How often a throttled backfill checks for cancellation while it sleeps.
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -97,8 +97,8 @@ final class OnlineBackfill implements AutoCloseable {
   /// Whether a watched key is known to have changed, so that later rounds expect changes too.
   private boolean hasWriters;
 
-  /// A timestamp above the last large load. A load makes its shards scan a range to tell whether it
-  /// has changed since an earlier timestamp.
+  /// A timestamp above the last large load. A load can make its shards scan another range to tell
+  /// whether that has changed since an earlier timestamp.
   private long largeLoadAt;
 
   /// The rows from `next` on that the current run has read, here or at an earlier owner.
@@ -183,8 +183,15 @@ final class OnlineBackfill implements AutoCloseable {
     if (!hasMoreRuns() && shadow.hasEntries() && rows > ROWS_OF_QUICK_SCAN) {
       largeLoadAt = present.getAsLong();
     }
-    // Another owner repeats a run only if no catch-up has followed it.
-    owner.save();
+    // A checkpoint of a short backfill would save less than it costs.
+    boolean isShort =
+        taken == rows
+            && !hasMoreRuns()
+            && clock.monotonicNanos() - since < PROGRESS_INTERVAL.toNanos();
+    if (!isShort || owner.catchesUpAtEnd()) {
+      // Another owner repeats a run only if no catch-up has followed it.
+      owner.save();
+    }
     if (hasMoreRuns() || !owner.catchesUpAtEnd()) {
       var _ = catchUpTo(present.getAsLong() - LAG, () -> reportIfDue(owner));
     }
@@ -214,8 +221,8 @@ final class OnlineBackfill implements AutoCloseable {
               throttle.pageRows(),
               this::hasEnough,
               this::count);
-      if (shadow.hasEntries()) {
-        // Another owner must know how far this run may have been written.
+      if (shadow.hasEntries() && rows > 0) {
+        // Another owner must know how far this run may have been written. It abandons a first run.
         owner.save();
       }
       runMayBeWritten = true;

@@ -85,6 +85,10 @@ public record SchemaChangeRunner(
     if (table.partitioned()) {
       return false;
     }
+    // Outdated statistics cost at most a needless job, whereas a wrong no would block writers.
+    if (backfills.estimatedRows(table) >= RowLoad.ROWS_MIN) {
+      return true;
+    }
     byte[] prefix =
         new KeyEncoder().tablePrefix(table.storage(), IndexDescriptor.PRIMARY).toBytes();
     Storage storage = transaction.engineStorage();
@@ -106,6 +110,7 @@ public record SchemaChangeRunner(
     DdlExecutor.DdlResult result =
         new DdlExecutor(transaction, session, transaction.engineStorage(), positions)
             .run(statement, implicit);
+    transaction.catalog().releaseIds();
     BackfillPlan plan = result.backfill();
     return new DdlExecutor.DdlResult(
         result.tag(),

@@ -2,8 +2,8 @@ package io.halcyon.sql.engine.session;
 
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.catalog.store.Job;
-import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.DdlExecutor;
 import io.halcyon.sql.ddl.edit.NamedFootprint;
@@ -62,8 +62,11 @@ record DdlRunner(
                         context,
                         current.options().isImplicit(),
                         () ->
-                            StorageIdAllocator.allocateForSequence(
-                                transaction.engineStorage(), transaction.snapshot().database()))));
+                            transaction
+                                .ids()
+                                .takeColocated(
+                                    StorageLocation.colocatedWith(
+                                        transaction.snapshot().database())))));
     CatalogSnapshot before = applied.before();
     DdlExecutor.DdlResult changed = applied.result();
     // A function that the statement has just called may have added statements to the transaction.

@@ -39,6 +39,7 @@ record CatalogCommit(
         transaction.mode().isolation() == TransactionMode.Isolation.SNAPSHOT
             ? barrier.commit(storage, notAfter)
             : barrier.commitAndRemoveFence(storage, notAfter);
+    catalog.onCommitted();
     TableCounts.indexesCreated(
         catalog.committed(), catalog.snapshot(), resources.counters(), createdMillis);
     return at;

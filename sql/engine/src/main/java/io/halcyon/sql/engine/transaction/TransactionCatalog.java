@@ -5,6 +5,7 @@ import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.catalog.store.ObjectIds;
+import io.halcyon.sql.catalog.store.SpareObjectIds;
 import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.engine.catalog.LayoutCache;
 import io.halcyon.sql.storage.TransactionMode;
@@ -21,13 +22,14 @@ public final class TransactionCatalog {
   private final CatalogCache catalogs;
   private final Consumer<CatalogSnapshot> onRebase;
   private final CatalogEdit edit;
-  private final ObjectIds ids;
+  private final SpareObjectIds spareIds;
   // Null unless the transaction reads the past.
   private final @Nullable PastCatalog past;
   // The committed catalog; the next field adds the temporary objects, and the third the edits.
   private CatalogSnapshot stored;
   private LayoutCache committed;
   private LayoutCache layouts;
+  private @Nullable ObjectIds ids;
   private boolean ddlStarted;
   private int ddlStatements;
 
@@ -47,7 +49,7 @@ public final class TransactionCatalog {
     this.committed = temporary.overlay(storage.latest());
     this.layouts = committed;
     this.edit = new CatalogEdit(committed.snapshot(), storage.dependencies().roles());
-    this.ids = new ObjectIds(resources.cluster());
+    this.spareIds = resources.spareIds();
   }
 
   /// Returns the committed catalog that the edits are based on, without temporary objects.
@@ -70,7 +72,24 @@ public final class TransactionCatalog {
   }
 
   ObjectIds ids() {
+    if (ids == null) {
+      ids = spareIds.take(stored.version());
+    }
     return ids;
+  }
+
+  /// Leaves the unused object ids to the next statement of any transaction.
+  public void releaseIds() {
+    if (ids != null) {
+      spareIds.keep(ids, stored.version());
+      ids = null;
+    }
+  }
+
+  /// Records that the edits have been committed.
+  void onCommitted() {
+    releaseIds();
+    spareIds.onCommitted(stored.version());
   }
 
   TableLayout layout(long id) {
@@ -132,7 +151,9 @@ public final class TransactionCatalog {
     CatalogSnapshot previous = snapshot();
     edit.rebase(latest.snapshot());
     onRebase.accept(previous);
-    ids.discardPreallocated();
+    if (ids != null) {
+      ids.discardPreallocated();
+    }
     stored = storage.latest().snapshot();
     committed = latest;
     onEdited();

@@ -3,6 +3,7 @@ package io.halcyon.sql.engine.transaction;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.ReadVersions;
+import io.halcyon.sql.catalog.store.SpareObjectIds;
 import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.engine.catalog.CatalogLease;
@@ -52,6 +53,7 @@ public final class TransactionFactory {
         new TransactionResources(
             storage,
             catalogs,
+            new SpareObjectIds(storage),
             statistics,
             counters,
             memory,

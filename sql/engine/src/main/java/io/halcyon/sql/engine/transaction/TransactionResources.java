@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.transaction;
 
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.catalog.store.SpareObjectIds;
 import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.memory.ProcessMemory;
@@ -14,6 +15,7 @@ import io.halcyon.sql.storage.Storage;
 record TransactionResources(
     Storage cluster,
     CatalogCache catalogs,
+    SpareObjectIds spareIds,
     StatisticsCache statistics,
     LocalStatistics counters,
     ProcessMemory memory,

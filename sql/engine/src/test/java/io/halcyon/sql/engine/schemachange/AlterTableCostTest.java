@@ -2,6 +2,7 @@ package io.halcyon.sql.engine.schemachange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.sql.catalog.store.JobStore;
 import io.halcyon.sql.catalog.store.LeaseStore;
 import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.SessionRunner;
@@ -64,14 +65,40 @@ class AlterTableCostTest {
             "enable row level security")) {
       assertCatalogOnly("alter table t " + action, 2);
     }
-    // A third commit allocates ids.
-    assertCatalogOnly("alter table t add constraint f foreign key (p) references p not valid", 3);
-    assertCatalogOnly("alter table t add e int references p", 3);
+    // A third commit allocates ids, also for the next statements.
+    sql.run(
+        "create type long as enum ('%s')"
+            .formatted(String.join("', '", "abcdefghijklmnopqrstuvwxyz".split(""))));
+    assertCatalogOnly("create type short as enum ('a')", 3);
+    assertCatalogOnly("alter table t add constraint f foreign key (p) references p not valid", 2);
+    assertCatalogOnly("alter table t add e int references p", 2);
     assertCatalogOnly("alter table t drop constraint f", 2);
     assertCatalogOnly("alter table t alter u set not null", 2);
-    assertCatalogOnly("create table few (id int primary key)", 3);
-    assertCatalogOnly("truncate few", 3);
-    assertCatalogOnly("create database other", 3);
+    assertCatalogOnly("create database other", 2);
+  }
+
+  @Test
+  void aSeriesOfChangesRarelyAllocatesIds() {
+    int statements = 40;
+    long commits = 0;
+    for (int i = 0; i < statements / 2; i++) {
+      commits += cost("create table s%d (id serial primary key)".formatted(i)).commits;
+      commits += cost("truncate s" + i).commits;
+    }
+
+    assertThat(commits).isBetween(2L * statements, 2L * statements + 10);
+  }
+
+  @Test
+  void spareIdsEndWithAChangeOfAnotherRouter() {
+    var other = new SessionRunner(sql.storage);
+    for (int i = 0; i < 6; i++) {
+      (i % 3 == 2 ? other : sql).run("create table s%d (id int)".formatted(i));
+      sql.run("comment on table p is '%d'".formatted(i));
+    }
+
+    assertThat(sql.run("select relname from pg_class where relname ~ '^s[0-9]$' order by oid"))
+        .containsExactly("s0", "s1", "s2", "s3", "s4", "s5");
   }
 
   @Test
@@ -94,16 +121,37 @@ class AlterTableCostTest {
   }
 
   @Test
-  void aShortValidationStoresOneCheckpoint() {
-    // The job, its checkpoint, the fence, the change, and the removal of the job's lease. On a slow
-    // machine the job also reports its progress.
+  void aShortValidationStoresNoCheckpoint() {
+    // The job, the fence and the change. On a slow machine the job also reports its progress.
     long least = Long.MAX_VALUE;
     for (String column : List.of("p", "code", "n")) {
       least =
           Math.min(least, cost("alter table t alter %s set not null".formatted(column)).commits);
     }
 
-    assertThat(least).isEqualTo(5);
+    assertThat(least).isEqualTo(3);
+    assertThat(sql.storage.readSnapshot(JobStore::runs)).isEmpty();
+  }
+
+  @Test
+  void statisticsSpareTheCountOfALargeTable() {
+    sql.run("analyze t");
+
+    assertThat(cost("alter table t alter n set not null").rowsEvaluated).isEqualTo(ROWS);
+    assertThat(sql.run("show jobs")).hasSize(1);
+  }
+
+  @Test
+  void theInvertedIndexOfASmallTableIsLoadedOutsideItsTransaction() {
+    sql.run("create table tagged as select array[i, -i, 0] as tags from generate_series(1, 600) i");
+    sql.run("begin; create index on tagged using gin (tags); rollback");
+
+    assertThat(cost("create index on tagged using gin (tags)").rowsWritten)
+        .isLessThan(CATALOG_ROWS_MAX);
+    sql.run("insert into tagged values ('{7}')");
+    String search = "select tags from tagged where tags @> '{7}'";
+    assertThat(sql.run(search)).containsExactlyInAnyOrder("{7,-7,0}", "{7}");
+    assertThat(sql.run("explain " + search).toString()).contains("tagged_tags_idx");
   }
 
   @Test

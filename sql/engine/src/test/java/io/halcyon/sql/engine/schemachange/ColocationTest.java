@@ -8,6 +8,7 @@ import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.sql.engine.EarlierForms;
 import io.halcyon.sql.engine.EngineRunner;
+import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.SessionRunner;
 import java.util.ArrayList;
 import java.util.List;
@@ -351,9 +352,12 @@ class ColocationTest {
     sql.run("create table warm ()");
     List<Long> commits = new ArrayList<>();
     for (String mode : List.of("spread", "auto")) {
-      long before = sql.storage.transactions.get();
-      sql.run("create table %1$s (k serial primary key) with (placement = %1$s)".formatted(mode));
-      commits.add(sql.storage.transactions.get() - before);
+      // A new router has no spare ids.
+      EngineRunner router = new EngineRunner(sql.storage);
+      InMemoryStorage.Counts counts = sql.storage.count();
+      router.run(
+          "create table %1$s (k serial primary key) with (placement = %1$s)".formatted(mode));
+      commits.add(counts.commits);
     }
 
     assertThat(commits.getLast()).isEqualTo(commits.getFirst());

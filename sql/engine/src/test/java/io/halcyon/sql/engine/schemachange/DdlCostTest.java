@@ -2,11 +2,14 @@ package io.halcyon.sql.engine.schemachange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.InMemoryStorage;
+import io.halcyon.sql.engine.lock.LockWaitTimeout;
+import io.halcyon.sql.engine.transaction.EngineTransaction;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,6 +70,18 @@ class DdlCostTest {
 
   private record Cost(long objectsVisited, long rowsRead, long rowsWritten, long bytesWritten) {}
 
+  /// Whether a statement allocates ids would otherwise depend on the earlier ones.
+  private static void discardSpareIds(EngineRunner router) {
+    EngineTransaction transaction =
+        router
+            .transactions()
+            .beginInternal(
+                DatabaseDescriptor.FIRST_ID,
+                new LockWaitTimeout(SystemClock.INSTANCE, () -> false, 0));
+    var _ = transaction.ids();
+    transaction.end();
+  }
+
   private Cost cost(EngineRunner router, Runnable work) {
     CatalogSnapshot catalog = router.engine.catalog();
     long visited = catalog.objectsVisited();
@@ -105,7 +120,10 @@ class DdlCostTest {
 
   private Map<String, Cost> costs(EngineRunner router) {
     Map<String, Cost> costs = new LinkedHashMap<>();
-    STATEMENTS.forEach(each -> costs.put(each, cost(router, () -> router.run(each))));
+    for (String each : STATEMENTS) {
+      discardSpareIds(router);
+      costs.put(each, cost(router, () -> router.run(each)));
+    }
     return costs;
   }
 

@@ -173,18 +173,20 @@ class OverlappingChangesTest {
       List<Descriptor> together = overlapping(first, second);
       if (together != null) {
         InMemoryStorage inTurn = copy();
-        EngineRunner sql = new EngineRunner(inTurn);
         // As in PostgreSQL, an object gets the default privileges that its statement saw.
         boolean before = first.startsWith("alter default") && second.startsWith("create");
         try {
           for (String each : before ? List.of(second, first) : List.of(first, second)) {
             numberFrom(inTurn, each.equals(second) ? 20_000 : 30_000);
-            sql.run(each);
+            // One router would go on with the ids that it has left.
+            new EngineRunner(inTurn).run(each);
           }
         } catch (SqlError e) {
           throw new AssertionError("it has committed beside " + first, e);
         }
-        assertThat(together).as(first).containsExactlyElementsOf(sql.engine.catalog().all());
+        assertThat(together)
+            .as(first)
+            .containsExactlyElementsOf(new EngineRunner(inTurn).engine.catalog().all());
       }
     }
   }
