@@ -355,11 +355,10 @@ class ColocationTest {
       // A new router has no spare ids.
       EngineRunner router = new EngineRunner(sql.storage);
       InMemoryStorage.Counts counts = sql.storage.count();
-      router.run(
-          "create table %1$s (k serial primary key) with (placement = %1$s)".formatted(mode));
+      router.run("create table %1$s (k int primary key) with (placement = %1$s)".formatted(mode));
       commits.add(counts.commits);
     }
 
-    assertThat(commits.getLast()).isEqualTo(commits.getFirst());
+    assertThat(commits).as("the ids, the fence and the change").containsExactly(3L, 3L);
   }
 }
