@@ -27,6 +27,7 @@ import io.halcyon.node.replica.host.ReplicaContext;
 import io.halcyon.node.replica.host.ReplicaListener;
 import io.halcyon.node.replica.host.ReplicaMemory;
 import io.halcyon.node.replica.host.ReplicaSet;
+import io.halcyon.node.replica.read.ScanThreads;
 import io.halcyon.node.replica.state.Lease;
 import io.halcyon.node.sharding.AutoSharder;
 import io.halcyon.node.sharding.MachineSampler;
@@ -461,10 +462,11 @@ final class ActiveNode implements AutoCloseable {
   /// Updates the rest of the node when a replica is opened or deleted.
   private final class ReconcilerCallbacks implements ReplicaReconciler.Callbacks {
     private final ReplicaMemory memory = ReplicaMemory.ofHeap(() -> replicas.all().size());
+    private final ScanThreads scanThreads = ScanThreads.ofMachine(clock.physical());
 
     @Override
     public ReplicaContext context() {
-      return new ReplicaContext(clock, floor, servingLease(), memory);
+      return new ReplicaContext(clock, floor, servingLease(), memory, scanThreads);
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.replica.host.ReplicaContext;
 import io.halcyon.node.replica.host.ReplicaListener;
 import io.halcyon.node.replica.host.ReplicaMemory;
+import io.halcyon.node.replica.read.ScanThreads;
 import io.halcyon.node.replica.state.EvaluationExecutors;
 import io.halcyon.node.replica.state.ReplicaMetrics;
 import io.halcyon.node.replica.txn.LockMemoryLimiter;
@@ -49,6 +50,7 @@ public final class TestNode implements AutoCloseable {
   private final TestShard shard;
   private final NodeId id;
   private final FakeClock time = new FakeClock();
+  private final ScanThreads scanThreads = new ScanThreads(2, time);
   private final HlcClock clock;
   private final QuorumFloor quorum;
   private final FloorKeeper floor;
@@ -71,6 +73,10 @@ public final class TestNode implements AutoCloseable {
     this.floor = new FloorKeeper(quorum, clock, (members, _) -> ask(members));
   }
 
+  public ScanThreads scanThreads() {
+    return scanThreads;
+  }
+
   /// Opens the replica, or reopens it after {@link #close}.
   public void open() throws IOException {
     Replica opened =
@@ -83,7 +89,8 @@ public final class TestNode implements AutoCloseable {
                 new ReplicaMemory(
                     new LockMemoryLimiter(HELD_BYTES_MAX),
                     new MemoryPool(Long.MAX_VALUE),
-                    new ParticipantCaches(Long.MAX_VALUE, () -> 1))),
+                    new ParticipantCaches(Long.MAX_VALUE, () -> 1)),
+                scanThreads),
             shard.config,
             new EvaluationExecutors(
                 shard.tasks::add, shard.tasks::add, shard::readFromDisk, this::later),

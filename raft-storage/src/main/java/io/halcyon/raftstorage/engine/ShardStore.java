@@ -36,6 +36,8 @@ import io.halcyon.raftstorage.engine.read.GcHorizon;
 import io.halcyon.raftstorage.engine.read.KeyBlock;
 import io.halcyon.raftstorage.engine.read.KeyState;
 import io.halcyon.raftstorage.engine.read.PointReader;
+import io.halcyon.raftstorage.engine.read.RangeDivider;
+import io.halcyon.raftstorage.engine.read.RangeDivision;
 import io.halcyon.raftstorage.engine.read.RangeScanner;
 import io.halcyon.raftstorage.engine.read.RecordScanner;
 import io.halcyon.raftstorage.engine.read.RowVisitor;
@@ -340,6 +342,12 @@ public final class ShardStore implements SstWriter, AutoCloseable {
   public BatchScanResult scanBatches(
       byte[] start, byte[] end, long readAt, int examinedMax, RowVisitor visitor) {
     return gate.call(() -> batchScanner.scan(start, end, readAt, examinedMax, visitor));
+  }
+
+  /// Divides a range for {@link #scanBatches}; see {@link RangeDivider#divide}.
+  public @Nullable RangeDivision divide(byte[] start, byte[] end, int threads, int keysMin) {
+    RangeDivider divider = new RangeDivider(database, rows.cachedRuns());
+    return gate.call(() -> divider.divide(start, end, threads, keysMin));
   }
 
   /// Passes a random sample of a range's newest keys to a consumer; see {@link BlockSampler}.

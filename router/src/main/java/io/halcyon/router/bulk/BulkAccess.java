@@ -187,19 +187,22 @@ public final class BulkAccess {
         tokens == null
             ? map.shardsOf(range.start(), range.end())
             : Arrays.stream(tokens).mapToObj(map::ownerOf).distinct().sorted().toList();
+    ScanSpec spec =
+        new ScanSpec(
+            calls,
+            range.readAt(),
+            range.followerRead(),
+            ByteString.copyFrom(fragment),
+            writes,
+            shards.size(),
+            meter,
+            prefetchMemory,
+            backfillMemory,
+            reservations,
+            isBulk,
+            pusher);
     return new RunningScan(
-        calls,
-        map,
-        shards,
-        range,
-        fragment,
-        writes,
-        meter,
-        prefetchMemory,
-        backfillMemory,
-        reservations,
-        isBulk,
-        pusher);
+        spec, map, shards, ByteString.copyFrom(range.start()), ByteString.copyFrom(range.end()));
   }
 
   /// Removes all keys of a range within one storage id.

@@ -1,12 +1,10 @@
 package io.halcyon.router.bulk;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.load.Backoff;
-import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.core.memory.MemoryReservation;
 import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.ring.Ring;
@@ -23,7 +21,6 @@ import io.halcyon.router.activity.LockKind;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.Phase;
 import io.halcyon.router.activity.RunningStatement;
-import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.dispatch.BlockingShardClient;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.rpc.memory.MessageMemoryPool;
@@ -33,29 +30,27 @@ import io.halcyon.sql.fragment.PageCounts;
 import io.halcyon.sql.monitor.FanOut;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.WaitTimer;
-import io.halcyon.sql.storage.WritePage.Write;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One pushed-down scan. It reads all its shards in parallel and prefetches each shard's next page,
 /// within the router's prefetch budget. When the budget is exhausted, it requests one page at a
 /// time, on demand.
+///
+/// The only shard of a long range may divide it instead of returning a page. Several of its threads
+/// then evaluate the {@link Subranges}.
 ///
 /// When tokens move, the rest of a shard's range is read from the same key at the new owners,
 /// restricted to the tokens of the original shard
@@ -75,19 +70,10 @@ public final class RunningScan implements ShardScan {
 
   private static final Comparator<Page> PAGE_ORDER = Comparator.comparing(Page::resume, END_ORDER);
 
-  private final BlockingShardClient calls;
-  private final long readAt;
-  private final boolean followerRead;
-  private final ByteString fragment;
-  private final List<Write> writes;
-  private final int shardCount;
-  private final TrafficMeter meter;
+  private final ScanSpec spec;
   private final BlockingQueue<ShardResponse> responses = new LinkedBlockingQueue<>();
   private final MemoryReservation prefetched;
   private final MemoryReservation heldMemory;
-  private final BooleanSupplier isBulk;
-  private final Consumer<List<byte[]>> pusher;
-  private final Supplier<@Nullable MessageReservation> reservations;
   private final Deque<Part> unrequested = new ArrayDeque<>();
   // The parts whose next page is requested or has arrived, in the order of their requests.
   private final Deque<Part> requested = new ArrayDeque<>();
@@ -99,6 +85,9 @@ public final class RunningScan implements ShardScan {
   private @Nullable PageSizer sizer;
   private ByteString end;
   private boolean repeatableOrder;
+  private boolean divisible;
+  private volatile @Nullable Subranges subranges;
+  private volatile boolean cancelled;
   private final @Nullable FanOut fanOut = OpenSession.fanOutOfThread();
   private Consumer<PageCounts> onPage = _ -> {};
 
@@ -109,6 +98,10 @@ public final class RunningScan implements ShardScan {
   private record Page(Part part, ShardFragmentResponse response) {
     ByteString resume() {
       return response.getResume();
+    }
+
+    boolean isDivision() {
+      return response.getBoundariesCount() > 0;
     }
 
     int bytes() {
@@ -148,41 +141,28 @@ public final class RunningScan implements ShardScan {
       this.writes = writes;
       this.start = start;
     }
+
+    Part from(ByteString key) {
+      return new Part(shard, map, tokens, writes, key);
+    }
   }
 
-  RunningScan(
-      BlockingShardClient calls,
-      ShardMap map,
-      List<Integer> shards,
-      BulkAccess.Range range,
-      byte[] fragment,
-      List<Write> writes,
-      TrafficMeter meter,
-      MemoryPool prefetchMemory,
-      MemoryPool backfillMemory,
-      Supplier<@Nullable MessageReservation> reservations,
-      BooleanSupplier isBulk,
-      Consumer<List<byte[]>> pusher) {
-    this.isBulk = isBulk;
-    this.pusher = pusher;
-    this.reservations = reservations;
-    this.prefetched = prefetchMemory.newReservation();
-    this.heldMemory = backfillMemory.newReservation();
-    this.meter = meter;
-    this.calls = calls;
-    this.end = ByteString.copyFrom(range.end());
-    this.readAt = range.readAt();
-    this.followerRead = range.followerRead();
-    this.fragment = ByteString.copyFrom(fragment);
-    this.writes = writes;
-    this.shardCount = shards.size();
-    IntFunction<List<FragmentWrite>> writesOf = writesByShard(map);
-    ByteString start = ByteString.copyFrom(range.start());
+  RunningScan(ScanSpec spec, ShardMap map, List<Integer> shards, ByteString start, ByteString end) {
+    this(spec, end);
+    divisible = shards.size() == 1;
+    IntFunction<List<FragmentWrite>> writesOf = spec.writesByShard(map);
     for (int shard : shards) {
       unrequested.add(new Part(shard, map, null, writesOf.apply(shard), start));
     }
     // Further pages wait for the first read, before which they may still be made smaller.
     prefetch(PageSizer.SHARDS_MAX);
+  }
+
+  private RunningScan(ScanSpec spec, ByteString end) {
+    this.spec = spec;
+    this.end = end;
+    this.prefetched = spec.prefetchMemory().newReservation();
+    this.heldMemory = spec.backfillMemory().newReservation();
   }
 
   /// Makes the shards take turns, so that the order of the pages does not depend on which responds
@@ -193,19 +173,7 @@ public final class RunningScan implements ShardScan {
 
   @Override
   public void sharePages(int pageRows, IntFunction<byte[]> fragments) {
-    sizer = PageSizer.reserve(heldMemory, shardCount, pageRows, fragments);
-  }
-
-  private IntFunction<List<FragmentWrite>> writesByShard(ShardMap map) {
-    Map<Integer, List<FragmentWrite>> byShard = new HashMap<>();
-    for (Write write : writes) {
-      var sent = FragmentWrite.newBuilder().setKey(UnsafeByteOperations.unsafeWrap(write.key()));
-      if (write.value() != null) {
-        sent.setValue(UnsafeByteOperations.unsafeWrap(write.value()));
-      }
-      byShard.computeIfAbsent(map.locate(write.key()), _ -> new ArrayList<>()).add(sent.build());
-    }
-    return shard -> byShard.getOrDefault(shard, List.of());
+    sizer = PageSizer.reserve(heldMemory, spec.shards(), pageRows, fragments);
   }
 
   private void prefetch() {
@@ -213,7 +181,7 @@ public final class RunningScan implements ShardScan {
   }
 
   private void prefetch(int requestsMax) {
-    MessageReservation reservation = reservations.get();
+    MessageReservation reservation = spec.reservations().get();
     // A prefetched page cannot wait for memory once it has arrived.
     while (!unrequested.isEmpty()
         && requested.size() < requestsMax
@@ -228,24 +196,25 @@ public final class RunningScan implements ShardScan {
         ShardFragmentRequest.newBuilder()
             .setStart(part.start)
             .setEnd(end)
-            .setReadTimestamp(readAt)
-            .setFollowerRead(followerRead)
-            .setBulk(isBulk.getAsBoolean())
+            .setReadTimestamp(spec.readAt())
+            .setFollowerRead(spec.followerRead())
+            .setBulk(spec.isBulk().getAsBoolean())
+            .setDivisible(divisible)
             .addAllWrites(part.writes)
-            .setShards(shardCount)
-            .setFragment(sizer == null ? fragment : sizer.fragment());
+            .setShards(spec.shards())
+            .setFragment(sizer == null ? spec.fragment() : sizer.fragment());
     TokenSet tokens = part.tokens;
     for (int range = 0; tokens != null && range < tokens.size(); range++) {
       request.addFirsts(tokens.first(range)).addLasts(tokens.last(range));
     }
     Call call = Call.newBuilder().setShardFragment(request).build();
     requested.add(part);
-    meter.recordRequest(part.shard);
+    spec.meter().recordRequest(part.shard);
     if (fanOut != null) {
       fanOut.sent(part.shard);
     }
     CompletableFuture<CallResult> answer =
-        calls.send(OpKind.READ_CALL, call, part.shard, part.map.epoch(), reservation);
+        spec.calls().send(OpKind.READ_CALL, call, part.shard, part.map.epoch(), reservation);
     part.inFlight = answer;
     var _ =
         answer.whenComplete(
@@ -254,15 +223,57 @@ public final class RunningScan implements ShardScan {
 
   @Override
   public byte @Nullable [] next() {
-    prefetch();
-    while (!requested.isEmpty() || !unrequested.isEmpty()) {
+    while (!isFinished()) {
+      Subranges divided = subranges;
+      if (divided != null) {
+        byte[] output = divided.next();
+        if (output != null) {
+          return output;
+        }
+        subranges = null;
+        continue;
+      }
+      prefetch();
       Page page = page();
+      if (page.isDivision()) {
+        divide(page);
+        continue;
+      }
       continueAfter(page);
       if (report(page)) {
         return page.response.getOutput().toByteArray();
       }
     }
     return null;
+  }
+
+  /// Returns whether {@link #next} is known to have no more pages.
+  boolean isFinished() {
+    return subranges == null && requested.isEmpty() && unrequested.isEmpty();
+  }
+
+  /// What follows the subranges is requested after them, when the shard can divide it again.
+  private void divide(Page page) {
+    List<ByteString> bounds = new ArrayList<>(List.of(page.part.start));
+    bounds.addAll(page.response.getBoundariesList());
+    bounds.add(page.resume().isEmpty() ? end : page.resume());
+    Subranges divided =
+        new Subranges(
+            bounds, page.response.getParallelism(), (from, to) -> subrange(page.part, from, to));
+    subranges = divided;
+    if (cancelled) {
+      divided.cancel();
+    }
+    addRest(page);
+  }
+
+  private RunningScan subrange(Part whole, ByteString from, ByteString to) {
+    RunningScan scan = new RunningScan(spec, to);
+    scan.repeatableOrder = repeatableOrder;
+    scan.onPage = counts -> onPage.accept(counts);
+    scan.unrequested.add(whole.from(from));
+    scan.prefetch();
+    return scan;
   }
 
   /// Reports a page's counts, and returns whether it has output.
@@ -276,11 +287,14 @@ public final class RunningScan implements ShardScan {
   }
 
   private void continueAfter(Page page) {
-    if (!page.resume().isEmpty() && !page.resume().equals(end)) {
-      Part part = page.part;
-      unrequested.add(new Part(part.shard, part.map, part.tokens, part.writes, page.resume()));
-    }
+    addRest(page);
     prefetch();
+  }
+
+  private void addRest(Page page) {
+    if (!page.resume().isEmpty() && !page.resume().equals(end)) {
+      unrequested.add(page.part.from(page.resume()));
+    }
   }
 
   @Override
@@ -319,8 +333,9 @@ public final class RunningScan implements ShardScan {
   }
 
   private void holdPage() {
+    divisible = false;
     Page page = page();
-    if (sizer == null || sizer.admit(page.response, heldBytes)) {
+    if (!page.isDivision() && (sizer == null || sizer.admit(page.response, heldBytes))) {
       heldBytes += page.bytes();
       held.add(page);
       uncontinued.add(page);
@@ -358,7 +373,7 @@ public final class RunningScan implements ShardScan {
   /// Returns the next page from any shard. At least one page must be outstanding.
   private Page page() {
     while (true) {
-      MessageReservation reservation = reservations.get();
+      MessageReservation reservation = spec.reservations().get();
       if (requested.isEmpty()) {
         if (reservation != null) {
           reservation.markUnused();
@@ -401,7 +416,7 @@ public final class RunningScan implements ShardScan {
       throw error(page.getFailure());
     }
     if (page.getBlockingCount() > 0) {
-      meter.recordRetry();
+      spec.meter().recordRetry();
       unblock(part, page);
       if (repeatableOrder) {
         // The part keeps its turn.
@@ -414,7 +429,7 @@ public final class RunningScan implements ShardScan {
     }
     part.retries = 0;
     int bytes = page.getOutput().size();
-    meter.recordBytes(bytes);
+    spec.meter().recordBytes(bytes);
     if (reservation != null && bytes > MessageMemoryPool.SMALL_BYTES) {
       reservation.markUnused();
       reservation.forceReserve(bytes);
@@ -424,8 +439,8 @@ public final class RunningScan implements ShardScan {
 
   /// Reassigns the rest of a part to the shards that own its tokens now.
   private void reassign(Part part) {
-    meter.recordRetry();
-    ShardMap map = calls.mapAfter(part.refusals++);
+    spec.meter().recordRetry();
+    ShardMap map = spec.calls().mapAfter(part.refusals++);
     if (map.epoch() == part.map.epoch()) {
       if (part.refusals > REFUSALS_MAX) {
         throw new HalcyonException(new Failure.Unavailable("the hash ring keeps changing"));
@@ -437,13 +452,14 @@ public final class RunningScan implements ShardScan {
     if (part.shard == Ring.NO_OWNER) {
       left = PlacementGroups.tokens(StoredKey.group(part.start.toByteArray()));
     }
-    IntFunction<List<FragmentWrite>> writesOf = writesByShard(map);
+    IntFunction<List<FragmentWrite>> writesOf = spec.writesByShard(map);
     for (int shard : map.ownersOf(left)) {
       TokenSet owned = map.tokensOf(shard);
       TokenSet own = left.intersection(owned);
       unrequested.add(
           new Part(shard, map, own.equals(owned) ? null : own, writesOf.apply(shard), part.start));
     }
+    divisible &= unrequested.size() == 1;
   }
 
   private ShardResponse take() {
@@ -485,7 +501,7 @@ public final class RunningScan implements ShardScan {
   private void unblock(Part part, ShardFragmentResponse page) {
     try (WaitTimer timer = RunningStatement.waitTimer(LockKind.INTENT)) {
       timer.waiting();
-      pusher.accept(Lists.map(page.getBlockingList(), ByteString::toByteArray));
+      spec.pusher().accept(Lists.map(page.getBlockingList(), ByteString::toByteArray));
       BlockingShardClient.pause(BACKOFF.delay(part.retries));
     }
     part.retries++;
@@ -493,13 +509,26 @@ public final class RunningScan implements ShardScan {
 
   /// Fails the call in progress, or the next one. Callable from any thread.
   public void cancel() {
-    Failure failure =
-        new Failure.TxnEnded(Failure.EndCause.UNKNOWN, "the transaction is rolled back");
-    responses.add(new ShardResponse(null, null, new HalcyonException(failure)));
+    responses.add(new ShardResponse(null, null, cancellation()));
+    cancelled = true;
+    Subranges divided = subranges;
+    if (divided != null) {
+      divided.cancel();
+    }
+  }
+
+  static HalcyonException cancellation() {
+    return new HalcyonException(
+        new Failure.TxnEnded(Failure.EndCause.UNKNOWN, "the transaction is rolled back"));
   }
 
   @Override
   public void close() {
+    Subranges divided = subranges;
+    if (divided != null) {
+      divided.close();
+      subranges = null;
+    }
     for (Part part : requested) {
       if (part.inFlight != null) {
         part.inFlight.cancel(false);

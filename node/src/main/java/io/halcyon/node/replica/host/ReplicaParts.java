@@ -25,6 +25,8 @@ import io.halcyon.node.replica.read.FollowerReads;
 import io.halcyon.node.replica.read.Fragments;
 import io.halcyon.node.replica.read.ReadDispatcher;
 import io.halcyon.node.replica.read.Reads;
+import io.halcyon.node.replica.read.ScanDivider;
+import io.halcyon.node.replica.read.ScanThreads;
 import io.halcyon.node.replica.state.EvaluationExecutors;
 import io.halcyon.node.replica.state.LeaderState;
 import io.halcyon.node.replica.state.Lease;
@@ -178,7 +180,7 @@ final class ReplicaParts {
 
     resolvedTimestamps =
         new ResolvedTimestamps(role, bound, clock, floor, executor, internalWrites, participant);
-    reads = newReadDispatcher(purge);
+    reads = newReadDispatcher(purge, context.scanThreads());
     followerReads =
         new FollowerReads(
             role,
@@ -244,7 +246,7 @@ final class ReplicaParts {
         role, executor, internalWrites, preconditions, entries, participant);
   }
 
-  private ReadDispatcher newReadDispatcher(Purge purge) {
+  private ReadDispatcher newReadDispatcher(Purge purge, ScanThreads scanThreads) {
     return new ReadDispatcher(
         role,
         data,
@@ -261,7 +263,8 @@ final class ReplicaParts {
             executors,
             config.queuedOpsMax()),
         new Exports(role, data, clock, participant, resolvedTimestamps),
-        new Fragments(role, data, clock, floor, lease, metrics, internalWrites, participant));
+        new Fragments(role, data, clock, floor, lease, metrics, internalWrites, participant),
+        new ScanDivider(role, data, scanThreads));
   }
 
   // The executor and the write checks are created before the parts that these two methods call.

@@ -10,6 +10,7 @@ import io.halcyon.node.replica.ownership.Purge;
 import io.halcyon.node.replica.state.ReplicaData;
 import io.halcyon.node.replica.state.ReplicaRole;
 import io.halcyon.proto.internal.v1.Call;
+import io.halcyon.proto.internal.v1.ShardFragmentRequest;
 
 /// Decodes a GET or READ_CALL, and passes it to the class that serves its kind. Thread-safe.
 public final class ReadDispatcher {
@@ -19,6 +20,7 @@ public final class ReadDispatcher {
   private final Reads reads;
   private final Exports exports;
   private final Fragments fragments;
+  private final ScanDivider divider;
 
   public ReadDispatcher(
       ReplicaRole role,
@@ -26,13 +28,15 @@ public final class ReadDispatcher {
       Purge purge,
       Reads reads,
       Exports exports,
-      Fragments fragments) {
+      Fragments fragments,
+      ScanDivider divider) {
     this.role = role;
     this.data = data;
     this.purge = purge;
     this.reads = reads;
     this.exports = exports;
     this.fragments = fragments;
+    this.divider = divider;
   }
 
   /// Records that a router still waits for the pushed-down pages of a snapshot.
@@ -50,7 +54,9 @@ public final class ReadDispatcher {
           return;
         }
         if (call.hasShardFragment()) {
-          fragments.serve(call.getShardFragment(), request.epoch(), reply, deadlineNanos);
+          ShardFragmentRequest page = call.getShardFragment();
+          divider.divideOrEvaluate(
+              page, reply, () -> fragments.serve(page, request.epoch(), reply, deadlineNanos));
           return;
         }
         if (call.hasShardSize()) {

@@ -49,6 +49,21 @@ public final class CachedRuns {
     return next != null && Arrays.compareUnsigned(next, end) < 0 ? next : end;
   }
 
+  /// Returns the first runs that overlap a range, in key order, until they have `keysMax` keys.
+  public List<CachedRun.Rows> leading(byte[] start, byte[] end, long keysMax) {
+    CachedRun around = containing(start);
+    List<CachedRun.Rows> found = new ArrayList<>();
+    long keys = 0;
+    for (CachedRun run : runs.tailMap(around == null ? start : around.rows().start()).values()) {
+      if (keys >= keysMax || Arrays.compareUnsigned(run.rows().start(), end) >= 0) {
+        break;
+      }
+      found.add(run.rows());
+      keys += run.rows().keys();
+    }
+    return found;
+  }
+
   public ScanCache cache() {
     return cache;
   }

@@ -79,6 +79,32 @@ public final class BlockSampler {
     }
   }
 
+  /// Divides a range into strata of about equal size, and returns the first key after each `step`
+  /// of them: at most `countMax` ascending keys, all above `start`. It reads no other strata.
+  List<byte[]> boundaries(byte[] start, byte[] end, int strata, int step, int countMax) {
+    Bounds all = new Bounds(start, end);
+    pending.push(new Stratum(all, all, true, strata, 1));
+    List<byte[]> found = new ArrayList<>();
+    long passed = 0;
+    while (!pending.isEmpty() && found.size() < countMax) {
+      Stratum stratum = pending.pop();
+      if (passed >= step) {
+        List<byte[]> first = leading(stratum.keys, 1);
+        found.addAll(first);
+        passed = first.isEmpty() ? passed : 0;
+      }
+      if (passed + stratum.draws <= step || stratum.draws == 1 || !trySplit(stratum)) {
+        passed += stratum.draws;
+      }
+    }
+    return found;
+  }
+
+  /// Returns the estimated size of a range.
+  static long bytes(Database database, byte[] start, byte[] end) {
+    return size(database, start, end, true).bytes;
+  }
+
   private boolean trySplit(Stratum whole) {
     Bounds search = whole.search;
     // A side that is too small for a draw of its own here may deserve one further down.
@@ -89,8 +115,8 @@ public final class BlockSampler {
       if (middle == null) {
         return false;
       }
-      Size left = size(whole.keys.low, middle, whole.inMemtables);
-      Size right = size(middle, whole.keys.high, whole.inMemtables);
+      Size left = size(database, whole.keys.low, middle, whole.inMemtables);
+      Size right = size(database, middle, whole.keys.high, whole.inMemtables);
       long total = left.bytes + right.bytes;
       long least = Math.max(HALF_BYTES_MIN, whole.draws == 1 ? 0 : total / (2L * whole.draws));
       if (left.bytes >= least && right.bytes >= least) {
@@ -138,7 +164,7 @@ public final class BlockSampler {
     }
   }
 
-  private Size size(byte[] start, byte[] end, boolean inMemtables) {
+  private static Size size(Database database, byte[] start, byte[] end, boolean inMemtables) {
     long records = inMemtables ? RangeSizes.recordsInMemtables(database, start, end) : 0;
     return new Size(
         records * MEMTABLE_RECORD_BYTES + RangeSizes.bytesInFiles(database, start, end),

@@ -26,6 +26,7 @@ import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.replica.host.ReplicaContext;
 import io.halcyon.node.replica.host.ReplicaListener;
 import io.halcyon.node.replica.host.ReplicaMemory;
+import io.halcyon.node.replica.read.ScanThreads;
 import io.halcyon.node.replica.state.EvaluationExecutors;
 import io.halcyon.node.replica.state.Lease;
 import io.halcyon.node.replica.state.ReplicaMetrics;
@@ -99,7 +100,8 @@ public class LeaderBenchmark {
                 clock,
                 new FloorKeeper(alone, clock, (_, _) -> {}),
                 new Held(),
-                ReplicaMemory.ofHeap(() -> 1)),
+                ReplicaMemory.ofHeap(() -> 1),
+                new ScanThreads(1, clock.physical())),
             config(),
             new EvaluationExecutors(Runnable::run, Runnable::run, Runnable::run, (_, _) -> {}),
             ReplicaMetrics.unexported(SHARD),
