@@ -57,6 +57,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -345,8 +346,9 @@ public final class ShardStore implements SstWriter, AutoCloseable {
   }
 
   /// Divides a range for {@link #scanBatches}; see {@link RangeDivider#divide}.
-  public @Nullable RangeDivision divide(byte[] start, byte[] end, int threads, int keysMin) {
-    RangeDivider divider = new RangeDivider(database, rows.cachedRuns());
+  public @Nullable RangeDivision divide(
+      byte[] start, byte[] end, int threads, int keysMin, BooleanSupplier isWanted) {
+    RangeDivider divider = new RangeDivider(database, rows.cachedRuns(), isWanted);
     return gate.call(() -> divider.divide(start, end, threads, keysMin));
   }
 

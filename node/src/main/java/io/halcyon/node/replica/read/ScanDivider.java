@@ -73,10 +73,13 @@ public final class ScanDivider {
     byte[] end = request.getEnd().toByteArray();
     int keysMin = SUBRANGE_KEYS_MIN + request.getSerializedSize() / REQUEST_BYTES_PER_KEY;
     try {
-      RangeDivision division = data.store().divide(start, end, idle, keysMin);
-      return division != null && readsAll(request.getFragment().toByteArray(), start, end)
-          ? division
-          : null;
+      return data.store()
+          .divide(
+              start,
+              end,
+              idle,
+              keysMin,
+              () -> readsAll(request.getFragment().toByteArray(), start, end));
     } catch (SqlError _) {
       // The evaluation reports the malformed fragment.
       return null;

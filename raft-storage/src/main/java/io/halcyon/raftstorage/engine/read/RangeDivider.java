@@ -7,13 +7,14 @@ import io.halcyon.raftstorage.engine.rocks.Database;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Divides a long range, so that several threads can scan it. Cached rows are divided between their
 /// runs, because the scan cache serves only whole runs. Other rows are divided by RocksDB's size
 /// estimates. A poor division only balances the threads badly.
 ///
-/// Thread-safe. The caller is inside the database's gate.
+/// Single use, inside the database's gate.
 public final class RangeDivider {
   /// A subrange should be one page, since the pages of a subrange are read one after another.
   private static final int SUBRANGE_KEYS_MAX = 64 << 10;
@@ -32,13 +33,16 @@ public final class RangeDivider {
 
   private final Database database;
   private final CachedRuns cachedRuns;
+  private final BooleanSupplier isWanted;
 
-  public RangeDivider(Database database, CachedRuns cachedRuns) {
+  /// @param isWanted is asked once a range is known to be long, before its keys are searched
+  public RangeDivider(Database database, CachedRuns cachedRuns, BooleanSupplier isWanted) {
+    this.isWanted = isWanted;
     this.database = database;
     this.cachedRuns = cachedRuns;
   }
 
-  /// Returns null if the range is too short for two subranges.
+  /// Returns null if the range is too short for two subranges, or if they are not wanted.
   ///
   /// @param threads at least 2
   /// @param keysMin the fewest keys that are worth a subrange
@@ -58,7 +62,9 @@ public final class RangeDivider {
     if (boundaries.isEmpty()) {
       return bySize(cachedTo, end, end, threads, bytesMin);
     }
-    return new RangeDivision(boundaries, bytes(cachedTo, end) < 2 * bytesMin ? null : cachedTo);
+    return isWanted.getAsBoolean()
+        ? new RangeDivision(boundaries, bytes(cachedTo, end) < 2 * bytesMin ? null : cachedTo)
+        : null;
   }
 
   /// Returns how many subranges to make of some work: a multiple of the threads, if it suffices.
@@ -82,7 +88,7 @@ public final class RangeDivider {
   private @Nullable RangeDivision bySize(
       byte[] from, byte[] to, byte[] end, int threads, long bytesMin) {
     long subranges = subranges(bytes(from, to), bytesMin, SUBRANGE_BYTES_MAX, threads);
-    if (subranges < 2) {
+    if (subranges < 2 || !isWanted.getAsBoolean()) {
       return null;
     }
     int boundariesMax = ROUNDS_MAX * threads;

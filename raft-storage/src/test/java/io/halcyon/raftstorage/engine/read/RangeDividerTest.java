@@ -51,7 +51,7 @@ class RangeDividerTest {
   private List<Integer> bounds(int from, int to, int threads) {
     RangeDivision division =
         Objects.requireNonNull(
-            db.store.divide(bytes(key(from)), bytes(key(to)), threads, KEYS_MIN));
+            db.store.divide(bytes(key(from)), bytes(key(to)), threads, KEYS_MIN, () -> true));
     List<Integer> bounds = new ArrayList<>(List.of(from));
     division.boundaries().forEach(boundary -> bounds.add(row(boundary)));
     byte[] resume = division.resumeKey();
@@ -107,9 +107,9 @@ class RangeDividerTest {
   @Test
   void aShortRangeIsNotDivided() {
     byte[] start = bytes(key(0));
-    assertThat(db.store.divide(start, bytes(key(500)), 8, KEYS_MIN)).isNull();
+    assertThat(db.store.divide(start, bytes(key(500)), 8, KEYS_MIN, () -> true)).isNull();
     scan(List.of(0, ROWS));
-    assertThat(db.store.divide(start, bytes(key(1_800)), 8, KEYS_MIN)).isNull();
-    assertThat(db.store.divide(bytes("z"), start, 8, KEYS_MIN)).isNull();
+    assertThat(db.store.divide(start, bytes(key(1_800)), 8, KEYS_MIN, () -> true)).isNull();
+    assertThat(db.store.divide(bytes("z"), start, 8, KEYS_MIN, () -> true)).isNull();
   }
 }
