@@ -37,8 +37,13 @@ public final class Hashes {
   public static int of(@Nullable Object[] values) {
     long hash = 0;
     for (Object value : values) {
-      hash = (hash + Objects.hashCode(value) + 1) * GOLDEN_RATIO;
+      hash = next(hash, Objects.hashCode(value));
     }
     return Long.hashCode(hash);
+  }
+
+  /// Returns the hash of a sequence after one more element. That of the empty sequence is 0.
+  public static long next(long hash, int element) {
+    return (hash + element + 1) * GOLDEN_RATIO;
   }
 }

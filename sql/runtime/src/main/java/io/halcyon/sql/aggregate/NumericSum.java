@@ -12,6 +12,11 @@ final class NumericSum implements Accumulator {
   private long count;
   private Numeric sum = Numeric.ZERO;
 
+  // The latest values, while they have one scale and their sum is compact. They are added without
+  // allocating, and are not in `sum` yet.
+  private long digits;
+  private int scale;
+
   NumericSum(boolean average) {
     this.average = average;
   }
@@ -38,13 +43,31 @@ final class NumericSum implements Accumulator {
   private void include(@Nullable Object argument) {
     if (argument instanceof Numeric value) {
       count++;
-      sum = NumericArithmetic.addUnchecked(sum, value);
+      if (!value.isCompact()) {
+        sum = NumericArithmetic.addUnchecked(sum, value);
+        return;
+      }
+      long more = digits + value.unscaled();
+      boolean overflows = ((digits ^ more) & (value.unscaled() ^ more)) < 0;
+      if (value.scale() == scale && !overflows) {
+        digits = more;
+      } else {
+        sum = total();
+        digits = value.unscaled();
+        scale = value.scale();
+      }
     }
+  }
+
+  private Numeric total() {
+    return digits == 0 && scale == 0
+        ? sum
+        : NumericArithmetic.addUnchecked(sum, Numeric.of(digits, scale));
   }
 
   @Override
   public @Nullable Object[] partial() {
-    return new @Nullable Object[] {count, sum};
+    return new @Nullable Object[] {count, total()};
   }
 
   @Override
@@ -59,7 +82,7 @@ final class NumericSum implements Accumulator {
       return null;
     }
     return average
-        ? NumericArithmetic.divide(sum, Numeric.of(count))
-        : NumericArithmetic.checked(sum);
+        ? NumericArithmetic.divide(total(), Numeric.of(count))
+        : NumericArithmetic.checked(total());
   }
 }

@@ -15,6 +15,7 @@ import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.Vector;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A grouping or join key. Keys are equal if their values are not distinct in SQL; integer width is
@@ -26,7 +27,7 @@ public final class GroupKey {
   /// The integer, or else the hash code.
   private final long number;
 
-  private GroupKey(@Nullable Object @Nullable [] values, long number) {
+  GroupKey(@Nullable Object @Nullable [] values, long number) {
     this.values = values;
     this.number = number;
   }
@@ -65,7 +66,7 @@ public final class GroupKey {
   }
 
   /// Normalizes a value so that Java equality matches SQL equality.
-  private static @Nullable Object normalized(SqlType type, @Nullable Object value) {
+  static @Nullable Object normalized(SqlType type, @Nullable Object value) {
     if (value instanceof Integer number) {
       return number.longValue();
     }
@@ -106,9 +107,14 @@ public final class GroupKey {
     return values == null;
   }
 
-  /// Returns the one part of a key that {@link #isInteger}.
-  long integer() {
+  /// Returns the one part of a key that {@link #isInteger}, or else a hash of its parts.
+  long code() {
     return number;
+  }
+
+  /// Returns a normalized part of a key that is not one integer.
+  @Nullable Object part(int index) {
+    return Objects.requireNonNull(values)[index];
   }
 
   /// Returns whether a part is NULL.

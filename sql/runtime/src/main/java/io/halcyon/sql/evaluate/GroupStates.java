@@ -1,5 +1,6 @@
 package io.halcyon.sql.evaluate;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.aggregate.Accumulator;
 import io.halcyon.sql.aggregate.Aggregates;
 import io.halcyon.sql.bound.BoundExpression;
@@ -25,6 +26,7 @@ public final class GroupStates {
   private final List<SqlType> keyTypes;
   private final List<List<CompiledExpression>> arguments = new ArrayList<>();
   private final List<@Nullable CompiledExpression> filters = new ArrayList<>();
+  private final List<Aggregates.Call> calls = new ArrayList<>();
   private KeyHashTable numbers = new KeyHashTable();
   // Indexed by the number of the group's key.
   private List<State> groups = new ArrayList<>();
@@ -36,14 +38,14 @@ public final class GroupStates {
   /// A group: its key values and accumulators.
   private static final class State {
     final @Nullable Object[] values;
-    final List<Accumulator> accumulators;
+    final Accumulator[] accumulators;
     int[] rows = new int[4];
     int count;
 
     // The bytes that have been reported to the {@link GroupMemory}.
     long keptBytes;
 
-    State(@Nullable Object[] values, List<Accumulator> accumulators) {
+    State(@Nullable Object[] values, Accumulator[] accumulators) {
       this.values = values;
       this.accumulators = accumulators;
     }
@@ -98,6 +100,7 @@ public final class GroupStates {
     this.keyTypes = keys.stream().map(BoundExpression::type).toList();
     for (BoundExpression.Aggregate aggregate : aggregates) {
       arguments.add(aggregate.arguments().stream().map(a -> compiled(a, width)).toList());
+      calls.add(call(aggregate));
       BoundExpression filter = aggregate.filter();
       filters.add(filter == null ? null : compiled(filter, width));
     }
@@ -190,12 +193,12 @@ public final class GroupStates {
     }
     boolean all = true;
     List<Vector> values = keys.stream().map(key -> key.evaluate(rows, context)).toList();
-    int[] known = numbers.findIntegers(values, rows.size());
+    GroupKeys batch = new GroupKeys(keyTypes, values, rows.size());
+    int[] known = numbers.findAll(batch);
     for (int row = 0; row < rows.size(); row++) {
+      int number = known[row] == KeyHashTable.NONE ? numbers.find(batch, row) : known[row];
       State state =
-          known == null || known[row] == KeyHashTable.NONE
-              ? stateOf(values, row)
-              : groups.get(known[row]);
+          number == KeyHashTable.NONE ? created(batch.key(row), values, row) : groups.get(number);
       if (state == null) {
         all = false;
         continue;
@@ -208,13 +211,9 @@ public final class GroupStates {
     return all;
   }
 
-  /// Returns a row's group, creating it if necessary; null if the row was spilled instead.
-  private @Nullable State stateOf(List<Vector> values, int row) {
-    GroupKey group = GroupKey.of(keyTypes, values, row);
-    State state = find(group);
-    if (state == null) {
-      state = admitted(group, GroupKey.values(values, row));
-    }
+  /// Creates a row's group; returns null if the row was spilled instead.
+  private @Nullable State created(GroupKey group, List<Vector> values, int row) {
+    State state = admitted(group, GroupKey.values(values, row));
     if (state == null) {
       memory.spill(row, group);
     }
@@ -237,7 +236,7 @@ public final class GroupStates {
     }
     boolean whole = keys.isEmpty() || (all && members.size() == 1 && passes == null);
     if (whole && passes == null) {
-      Accumulator only = members.getFirst().accumulators.get(aggregate);
+      Accumulator only = members.getFirst().accumulators[aggregate];
       only.addAll(given, rows.size());
       return;
     }
@@ -248,7 +247,7 @@ public final class GroupStates {
         chosen = new int[rows.size()];
         count = keys.isEmpty() ? all(passes, chosen) : some(passes, state, chosen);
       }
-      state.accumulators.get(aggregate).addSome(given, chosen, count);
+      state.accumulators[aggregate].addSome(given, chosen, count);
     }
   }
 
@@ -285,19 +284,21 @@ public final class GroupStates {
     return state;
   }
 
-  private List<Accumulator> accumulators() {
-    List<Accumulator> made = new ArrayList<>(aggregates.size());
-    for (BoundExpression.Aggregate aggregate : aggregates) {
-      made.add(
-          Aggregates.accumulator(
-              new Aggregates.Call(
-                  aggregate.function(),
-                  aggregate.arguments().stream().map(BoundExpression::type).toList(),
-                  List.of(),
-                  new @Nullable Object[0],
-                  null,
-                  aggregate.type(),
-                  context.session())));
+  private Aggregates.Call call(BoundExpression.Aggregate aggregate) {
+    return new Aggregates.Call(
+        aggregate.function(),
+        Lists.map(aggregate.arguments(), BoundExpression::type),
+        List.of(),
+        new @Nullable Object[0],
+        null,
+        aggregate.type(),
+        context.session());
+  }
+
+  private Accumulator[] accumulators() {
+    Accumulator[] made = new Accumulator[calls.size()];
+    for (int i = 0; i < made.length; i++) {
+      made[i] = Aggregates.accumulator(calls.get(i));
     }
     return made;
   }
@@ -316,7 +317,7 @@ public final class GroupStates {
       return;
     }
     for (int i = 0; i < states.size(); i++) {
-      state.accumulators.get(i).absorb(states.get(i));
+      state.accumulators[i].absorb(states.get(i));
     }
     memory.onGrowth(growth(state));
   }
@@ -324,8 +325,10 @@ public final class GroupStates {
   /// Emits all groups as partial states, which can be merged elsewhere.
   public void forEachPartial(PartialGroupConsumer taker) {
     for (State state : groups) {
-      List<@Nullable Object[]> states = new ArrayList<>(state.accumulators.size());
-      state.accumulators.forEach(accumulator -> states.add(accumulator.partial()));
+      List<@Nullable Object[]> states = new ArrayList<>(state.accumulators.length);
+      for (Accumulator accumulator : state.accumulators) {
+        states.add(accumulator.partial());
+      }
       taker.take(state.values, states);
     }
   }
@@ -340,8 +343,8 @@ public final class GroupStates {
     for (State state : groups) {
       @Nullable Object[] result = new @Nullable Object[keys.size() + aggregates.size()];
       System.arraycopy(state.values, 0, result, 0, keys.size());
-      for (int i = 0; i < state.accumulators.size(); i++) {
-        result[keys.size() + i] = state.accumulators.get(i).result();
+      for (int i = 0; i < state.accumulators.length; i++) {
+        result[keys.size() + i] = state.accumulators[i].result();
       }
       results.add(result);
     }

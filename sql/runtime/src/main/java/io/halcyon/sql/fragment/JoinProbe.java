@@ -7,7 +7,7 @@ import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.evaluate.GroupKey;
+import io.halcyon.sql.evaluate.GroupKeys;
 import io.halcyon.sql.evaluate.KeyHashTable;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
@@ -32,7 +32,7 @@ final class JoinProbe {
 
   // The build side. In a left join its last row is all NULL.
   private Batch right = Batch.SINGLE_ROW;
-  private KeyHashTable keys = new KeyHashTable();
+  private final KeyHashTable keys = new KeyHashTable();
   // The hash chains: `first` maps a key number to its first row, and `following` maps a row to the
   // next with the same key.
   private int[] first = {};
@@ -72,20 +72,20 @@ final class JoinProbe {
       all.add(Batches.nulls(rightColumns, 1));
     }
     right = Batches.concat(all, rightColumns);
-    keys = new KeyHashTable();
+    keys.clear();
     first = new int[right.size()];
+    Arrays.fill(first, END);
     following = new int[right.size()];
     boolean oneSuffices = !kind.pairs() && residual.isEmpty();
     int at = 0;
     for (Batch batch : Lists.filter(rows, each -> each.size() > 0)) {
       List<Vector> values = Lists.map(rightKeys, key -> key.evaluate(batch, context));
-      for (int row = 0; row < batch.size(); row++, at++) {
-        GroupKey key = GroupKey.of(keyTypes, values, row);
-        if (!key.hasNull()) {
-          int known = keys.find(key);
-          following[at] = known == KeyHashTable.NONE || oneSuffices ? END : first[known];
-          first[known == KeyHashTable.NONE ? keys.add(key) : known] = at;
+      for (int number : keys.addAll(new GroupKeys(keyTypes, values, batch.size()))) {
+        if (number != KeyHashTable.NONE) {
+          following[at] = oneSuffices ? END : first[number];
+          first[number] = at;
         }
+        at++;
       }
     }
   }
@@ -97,11 +97,10 @@ final class JoinProbe {
   /// Returns the joined rows as non-empty batches; null if more than `pairsMax` pairs have equal
   /// keys.
   @Nullable List<Batch> join(Batch left, List<Vector> leftValues, int pairsMax) {
-    int[] numbers = keys.findIntegers(leftValues, left.size());
+    int[] numbers = keys.findAll(new GroupKeys(keyTypes, leftValues, left.size()));
     Pairs pairs = new Pairs();
     for (int row = 0; row < left.size(); row++) {
-      int number =
-          numbers == null ? keys.find(GroupKey.of(keyTypes, leftValues, row)) : numbers[row];
+      int number = numbers[row];
       for (int at = number == KeyHashTable.NONE ? END : first[number];
           at != END;
           at = following[at]) {

@@ -39,17 +39,17 @@ public final class StateCodec {
         && !NOT_WRITTEN.contains(type.name());
   }
 
-  public static void write(@Nullable Object value, ByteSink out) {
+  private static void write(@Nullable Object value, ByteSink scratch, ByteSink out) {
     if (value == null) {
       out.unsigned(0);
       return;
     }
     SqlType type = typeOf(value);
-    ByteSink bytes = new ByteSink();
-    ValueCodec.writeAny(type, value, bytes);
+    scratch.reset();
+    ValueCodec.writeAny(type, value, scratch);
     out.unsigned(type.oid());
-    out.unsigned(bytes.length());
-    out.append(bytes);
+    out.unsigned(scratch.length());
+    out.append(scratch);
   }
 
   public static @Nullable Object read(ByteSource in) {
@@ -60,13 +60,14 @@ public final class StateCodec {
   /// Writes a group: its key values, then the length-prefixed state of each aggregate.
   public static void writeGroup(
       @Nullable Object[] keys, List<@Nullable Object[]> states, ByteSink out) {
+    ByteSink scratch = new ByteSink();
     for (Object key : keys) {
-      write(key, out);
+      write(key, scratch, out);
     }
     for (@Nullable Object[] state : states) {
       out.unsigned(state.length);
       for (Object value : state) {
-        write(value, out);
+        write(value, scratch, out);
       }
     }
   }

@@ -2,15 +2,15 @@ package io.halcyon.sql.execute.join;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.evaluate.GroupKey;
+import io.halcyon.sql.evaluate.GroupKeys;
 import io.halcyon.sql.evaluate.KeyHashTable;
 import io.halcyon.sql.execute.join.JoinCandidateSearch.Candidates;
 import io.halcyon.sql.plan.logical.JoinKind;
 import io.halcyon.sql.plan.physical.JoinSearch;
 import io.halcyon.sql.value.Batch;
-import io.halcyon.sql.value.Vector;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -77,14 +77,12 @@ final class JoinTable {
 
   private void chainByKeys() {
     Arrays.fill(first, END);
-    List<Vector> values = JoinSpec.evaluate(spec.rightKeys(), right, context);
+    int[] ofRight = keys.addAll(keysOf(spec.rightKeys(), right));
     boolean one = !spec.kind().pairs() && spec.residual() == null;
     // Iterates backwards, so that each chain lists its rows in input order.
     for (int at = right.size() - 1; at >= 0; at--) {
-      GroupKey key = spec.key(values, at);
-      if (key != null) {
-        int known = keys.find(key);
-        int number = known == KeyHashTable.NONE ? keys.add(key) : known;
+      int number = ofRight[at];
+      if (number != KeyHashTable.NONE) {
         following[at] = one ? END : first[number];
         first[number] = at;
       }
@@ -109,23 +107,16 @@ final class JoinTable {
       numbers = new int[batch.size()];
       Arrays.fill(numbers, KeyHashTable.NONE);
     } else if (search == null) {
-      numbers = numbers(JoinSpec.evaluate(spec.leftKeys(), batch, context), batch.size());
+      numbers = keys.findAll(keysOf(spec.leftKeys(), batch));
     }
     found = new BitSet(batch.size());
     row = -1;
     candidate = END;
   }
 
-  private int[] numbers(List<Vector> values, int rows) {
-    int[] known = keys.findIntegers(values, rows);
-    if (known == null) {
-      known = new int[rows];
-      for (int at = 0; at < rows; at++) {
-        GroupKey key = spec.key(values, at);
-        known[at] = key == null ? KeyHashTable.NONE : keys.find(key);
-      }
-    }
-    return known;
+  private GroupKeys keysOf(List<CompiledExpression> expressions, Batch rows) {
+    return new GroupKeys(
+        spec.keyTypes(), JoinSpec.evaluate(expressions, rows, context), rows.size());
   }
 
   /// Returns the next matching pairs, which may be none. Semi and anti joins only record the
