@@ -37,12 +37,8 @@ public final class Batches {
     List<Vector> vectors = new ArrayList<>();
     for (int column = 0; column < columns.size(); column++) {
       VectorBuilder builder = new VectorBuilder(columns.get(column).type().physicalType(), size);
-      int at = 0;
       for (Batch batch : batches) {
-        Vector source = batch.columns().get(column);
-        for (int row = 0; row < batch.size(); row++) {
-          builder.copy(at++, source, row);
-        }
+        builder.addAll(batch.columns().get(column), batch.size());
       }
       vectors.add(builder.build(size));
     }

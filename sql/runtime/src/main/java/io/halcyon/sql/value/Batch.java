@@ -27,8 +27,8 @@ public record Batch(int size, List<Vector> columns) {
   public Batch select(int[] rows, int count) {
     List<Vector> selected = new ArrayList<>(columns.size());
     for (Vector column : columns) {
-      Vector absent = count <= ROWS ? NullVectors.backingVectorOf(column) : null;
-      selected.add(absent == null ? column.select(rows, count) : absent.first(count));
+      Vector absent = NullVectors.select(column, count);
+      selected.add(absent == null ? column.select(rows, count) : absent);
     }
     return new Batch(count, selected);
   }

@@ -14,9 +14,7 @@ final class NullVectors {
   static {
     for (PhysicalType physicalType : PhysicalType.values()) {
       VectorBuilder builder = new VectorBuilder(physicalType, Batch.ROWS);
-      for (int row = 0; row < Batch.ROWS; row++) {
-        builder.add(null);
-      }
+      builder.addNulls(Batch.ROWS);
       VECTORS.put(physicalType, builder.build());
     }
   }
@@ -28,18 +26,25 @@ final class NullVectors {
     return Objects.requireNonNull(VECTORS.get(physicalType));
   }
 
-  /// Returns the shared vector of which a column is a slice, or null.
-  @SuppressWarnings("ReferenceEquality") // Slices share its bitmap.
-  static @Nullable Vector backingVectorOf(Vector column) {
-    Vector absent =
-        of(
-            switch (column) {
-              case BooleanVector _ -> PhysicalType.BOOLEAN;
-              case IntVector _ -> PhysicalType.INT;
-              case LongVector _ -> PhysicalType.LONG;
-              case DoubleVector _ -> PhysicalType.DOUBLE;
-              case ObjectVector _ -> PhysicalType.OBJECT;
-            });
-    return column.nulls() == absent.nulls() ? absent : null;
+  /// Returns some rows of a column that is all NULL; null if it is not, or if finding out would
+  /// cost more than selecting them.
+  @SuppressWarnings("ReferenceEquality") // Slices of a shared vector have its bitmap.
+  static @Nullable Vector select(Vector column, int count) {
+    long[] nulls = column.nulls();
+    if (nulls == null) {
+      return null;
+    }
+    PhysicalType physicalType =
+        switch (column) {
+          case BooleanVector _ -> PhysicalType.BOOLEAN;
+          case IntVector _ -> PhysicalType.INT;
+          case LongVector _ -> PhysicalType.LONG;
+          case DoubleVector _ -> PhysicalType.DOUBLE;
+          case ObjectVector _ -> PhysicalType.OBJECT;
+        };
+    return nulls == of(physicalType).nulls()
+            || (count >= column.size() / Long.SIZE && Nulls.areAll(nulls, column.size()))
+        ? Vector.repeat(physicalType, null, count)
+        : null;
   }
 }

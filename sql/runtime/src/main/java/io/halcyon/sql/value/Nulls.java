@@ -19,6 +19,28 @@ public final class Nulls {
     nulls[row >>> 6] |= 1L << row;
   }
 
+  /// Sets the rows from `from`, inclusive, to `to`, exclusive.
+  static void set(long[] nulls, int from, int to) {
+    for (int row = from; row < to; ) {
+      int count = Math.min(to - row, 64 - (row & 63));
+      nulls[row >>> 6] |= (-1L >>> (64 - count)) << row;
+      row += count;
+    }
+  }
+
+  /// Returns whether the first rows are all NULL.
+  static boolean areAll(long @Nullable [] nulls, int rows) {
+    if (nulls == null) {
+      return false;
+    }
+    for (int word = 0; word < rows >>> 6; word++) {
+      if (nulls[word] != -1) {
+        return false;
+      }
+    }
+    return (rows & 63) == 0 || (~nulls[rows >>> 6] & ((1L << rows) - 1)) == 0;
+  }
+
   /// Returns the rows that are NULL in either.
   public static long @Nullable [] either(long @Nullable [] left, long @Nullable [] right) {
     if (left == null) {

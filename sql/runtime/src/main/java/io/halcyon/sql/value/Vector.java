@@ -40,7 +40,10 @@ public sealed interface Vector
       return NullVectors.of(physicalType).first(rows);
     }
     VectorBuilder builder = new VectorBuilder(physicalType, rows);
-    for (int row = 0; row < rows; row++) {
+    if (value == null) {
+      builder.addNulls(rows);
+    }
+    for (int row = 0; value != null && row < rows; row++) {
       builder.add(value);
     }
     return builder.build();

@@ -76,6 +76,41 @@ public final class VectorBuilder {
     }
   }
 
+  /// Adds the first rows of another vector of the same physical type.
+  public void addAll(Vector source, int rows) {
+    long[] absent = source.nulls();
+    if (Nulls.areAll(absent, rows)) {
+      addNulls(rows);
+      return;
+    }
+    Object values =
+        switch (source) {
+          case BooleanVector vector -> vector.values();
+          case IntVector vector -> vector.values();
+          case LongVector vector -> vector.values();
+          case DoubleVector vector -> vector.values();
+          case ObjectVector vector -> vector.values();
+        };
+    System.arraycopy(values, 0, array, size, rows);
+    for (int row = 0; absent != null && row < rows; row++) {
+      if (Nulls.isNull(absent, row)) {
+        set(size + row, null);
+        if (array instanceof Object[] objects) {
+          objects[size + row] = null;
+        }
+      }
+    }
+    size += rows;
+  }
+
+  void addNulls(int rows) {
+    if (rows > 0) {
+      nulls = nulls == null ? Nulls.none(capacity) : nulls;
+      Nulls.set(nulls, size, size + rows);
+      size += rows;
+    }
+  }
+
   /// Returns the rows that were added.
   public Vector build() {
     return build(size);
