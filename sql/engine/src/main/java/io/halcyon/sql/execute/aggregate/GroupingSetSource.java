@@ -4,19 +4,23 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.operator.BatchSources;
 import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.memory.Spool;
+import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Evaluates `GROUPING SETS` by aggregating the same spooled rows once for each set. Stateless.
+/// Evaluates `GROUPING SETS` by aggregating the same spooled rows once for each set. The keys are
+/// computed first, so the spool has them instead of the values that they come from. Stateless.
 public final class GroupingSetSource {
   private GroupingSetSource() {}
 
@@ -25,13 +29,50 @@ public final class GroupingSetSource {
       BatchSource input,
       EvaluationContext context,
       OperatorMemory memory) {
-    Spool rows = new Spool(BatchSources.types(group.input().columns()), memory.another());
+    List<OutputColumn> given = group.input().columns();
+    AddedColumns keyed = new AddedColumns(input, given, given.size(), context);
+    List<BoundExpression> keys = Lists.map(keyed.grouping(group.keys()), SortKey::expression);
+    BitSet needed = Conjuncts.columns(keys);
+    needed.or(Conjuncts.columns(group.aggregates()));
+    List<Integer> kept = needed.stream().boxed().toList();
+    BatchSource narrow =
+        BatchSources.mapped(
+            keyed.rows(), batch -> new Batch(batch.size(), Lists.map(kept, batch.columns()::get)));
+    return ofKeys(
+        new BoundQuery.GroupingSets(
+            new BoundQuery.Rows(keyed.columns(), List.of()),
+            group.columns(),
+            keys,
+            group.sets(),
+            group.aggregates(),
+            group.groupings()),
+        narrow,
+        kept,
+        context,
+        memory);
+  }
+
+  /// @param kept the positions of the input's columns among those of the group's input
+  private static BatchSource ofKeys(
+      BoundQuery.GroupingSets group,
+      BatchSource input,
+      List<Integer> kept,
+      EvaluationContext context,
+      OperatorMemory memory) {
+    List<OutputColumn> columns = group.input().columns();
+    Spool rows = new Spool(Lists.map(kept, column -> columns.get(column).type()), memory.another());
     BatchSource groups =
         BatchSources.chain(
             Lists.map(
                 group.sets(),
                 set ->
-                    BatchSources.lazily(() -> grouped(group, set, rows.read(), context, memory))));
+                    BatchSources.lazily(() ->
+                        grouped(
+                            group,
+                            set,
+                            BatchSources.widened(rows.read(), kept, columns),
+                            context,
+                            memory))));
     return new BatchSource() {
       private boolean begun;
 
