@@ -19,6 +19,7 @@ import io.halcyon.sql.execute.aggregate.GroupSource;
 import io.halcyon.sql.execute.aggregate.GroupingSetSource;
 import io.halcyon.sql.execute.aggregate.HashAggregate;
 import io.halcyon.sql.execute.aggregate.WindowSource;
+import io.halcyon.sql.execute.join.LateralFunctionJoin;
 import io.halcyon.sql.execute.join.LateralJoin;
 import io.halcyon.sql.execute.operator.BatchSources;
 import io.halcyon.sql.execute.operator.DistinctSource;
@@ -109,6 +110,9 @@ final class OperatorFactory {
       case PhysicalOperator.ShardJoin _ ->
           throw new IllegalStateException("a shard join runs only within its fragment");
       case PhysicalOperator.MergeJoin join -> new JoinOperators(executor, plan, context).open(join);
+      case PhysicalOperator.LateralJoin(var input, var join)
+          when LateralFunctionJoin.supports(join) && !executor.isRowByRow() ->
+          lateralFunctions(executor.open(input, context), join, context);
       case PhysicalOperator.LateralJoin(var input, var join) ->
           new LateralJoin(
               executor.open(input, context),
@@ -138,6 +142,26 @@ final class OperatorFactory {
             && Lists.any(expressions, each -> !Conjuncts.movable(each))
             && expressions.stream().allMatch(DeterminismAnalyzer::isDeterministic);
     return gathers ? BatchSources.coalesced(rows, input.columns()) : rows;
+  }
+
+  private BatchSource lateralFunctions(
+      BatchSource left, BoundQuery.Join join, EvaluationContext context) {
+    PhysicalPlan scan = executor.optimizer().subquery(join.right(), false, context);
+    BatchSource joined =
+        new LateralFunctionJoin(
+            left,
+            join,
+            context,
+            (calls, rows) ->
+                executor.report(
+                    scan,
+                    profile -> {
+                      for (int call = 0; call < calls; call++) {
+                        profile.asked();
+                      }
+                      profile.gave(rows, 0);
+                    }));
+    return filtered(joined, Conjuncts.of(join.condition()), join.columns(), context);
   }
 
   private BatchSource source(BoundQuery leaf, EvaluationContext context) {

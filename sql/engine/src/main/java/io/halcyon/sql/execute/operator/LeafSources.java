@@ -7,11 +7,8 @@ import io.halcyon.sql.bound.VolatileCalls;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.kernel.CallTypes;
-import io.halcyon.sql.kernel.Kernels;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
-import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
 import java.util.ArrayList;
@@ -70,102 +67,27 @@ public final class LeafSources {
 
   /// Returns the rows of several functions side by side, computed lazily.
   public static BatchSource functions(BoundQuery.FunctionScan scan, EvaluationContext context) {
-    List<Iterator<@Nullable Object[]>> sets = new ArrayList<>();
-    for (BoundExpression call : scan.calls()) {
-      sets.add(set(call, context));
-    }
-    int width = scan.columns().size();
+    Iterator<@Nullable Object[]> all =
+        new FunctionRows(scan, context.session())
+            .open((call, operand) ->
+                CompiledExpression.value(
+                    FunctionRows.operands(scan.calls().get(call)).get(operand), context));
     return new BatchSource() {
-      private long rows;
+      private Iterator<@Nullable Object[]> rows = all;
 
       @Override
       public @Nullable Batch next() {
-        List<@Nullable Object[]> joined = new ArrayList<>();
-        while (joined.size() < Batch.ROWS && sets.stream().anyMatch(Iterator::hasNext)) {
-          joined.add(row());
+        List<@Nullable Object[]> some = new ArrayList<>();
+        while (some.size() < Batch.ROWS && rows.hasNext()) {
+          some.add(rows.next());
         }
-        return joined.isEmpty() ? null : Batches.of(joined, scan.columns());
-      }
-
-      private @Nullable Object[] row() {
-        @Nullable Object[] values = new @Nullable Object[width];
-        int at = 0;
-        for (int i = 0; i < sets.size(); i++) {
-          int size = setWidth(scan.calls().get(i));
-          if (sets.get(i).hasNext()) {
-            System.arraycopy(sets.get(i).next(), 0, values, at, size);
-          }
-          at += size;
-        }
-        rows++;
-        if (scan.ordinality()) {
-          values[width - 1] = rows;
-        }
-        return values;
+        return some.isEmpty() ? null : Batches.of(some, scan.columns());
       }
 
       @Override
       public void close() {
-        sets.clear();
+        rows = Collections.emptyIterator();
       }
-    };
-  }
-
-  private static int setWidth(BoundExpression call) {
-    return Math.max(1, call.type().fields().size());
-  }
-
-  private static Iterator<@Nullable Object[]> set(
-      BoundExpression expression, EvaluationContext context) {
-    BoundExpression called =
-        expression instanceof BoundExpression.Relabel whole ? whole.operand() : expression;
-    if (!(called instanceof BoundExpression.Call call) || !call.function().returnsSet()) {
-      return List.<@Nullable Object[]>of(
-              expand(expression, CompiledExpression.value(expression, context)))
-          .iterator();
-    }
-    @Nullable Object[] arguments = new @Nullable Object[call.arguments().size()];
-    boolean anyNull = false;
-    for (int i = 0; i < arguments.length; i++) {
-      arguments[i] = CompiledExpression.value(call.arguments().get(i), context);
-      anyNull |= arguments[i] == null;
-    }
-    if (anyNull && call.function().strict()) {
-      return Collections.emptyIterator();
-    }
-    Iterator<? extends @Nullable Object> rows =
-        Kernels.rows(
-                call.function(),
-                new CallTypes(
-                    Lists.map(call.arguments(), BoundExpression::type), call.type(), false))
-            .apply(arguments, context.session())
-            .iterator();
-    return new Iterator<>() {
-      @Override
-      public boolean hasNext() {
-        return rows.hasNext();
-      }
-
-      @Override
-      public @Nullable Object[] next() {
-        Object value = rows.next();
-        return expression.type().fields().isEmpty() && value instanceof Object[] fields
-            ? new Object[] {Row.of(call.type(), fields)}
-            : expand(expression, value);
-      }
-    };
-  }
-
-  /// Expands the result of a call into columns.
-  private static @Nullable Object[] expand(BoundExpression call, @Nullable Object value) {
-    int fields = call.type().fields().size();
-    if (fields == 0) {
-      return new @Nullable Object[] {value};
-    }
-    return switch (value) {
-      case null -> new @Nullable Object[fields];
-      case Row row -> call.type().isComposite() ? row.values() : row.valuesAs(call.type());
-      default -> (@Nullable Object[]) value;
     };
   }
 }
