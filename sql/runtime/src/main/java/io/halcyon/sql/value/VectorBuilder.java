@@ -95,7 +95,8 @@ public final class VectorBuilder {
     for (int row = 0; absent != null && row < rows; row++) {
       if (Nulls.isNull(absent, row)) {
         set(size + row, null);
-        if (array instanceof Object[] objects) {
+        if (physicalType == PhysicalType.OBJECT) {
+          @Nullable Object[] objects = (@Nullable Object[]) array;
           objects[size + row] = null;
         }
       }
