@@ -36,6 +36,8 @@ import io.halcyon.raftstorage.engine.read.GcHorizon;
 import io.halcyon.raftstorage.engine.read.KeyBlock;
 import io.halcyon.raftstorage.engine.read.KeyState;
 import io.halcyon.raftstorage.engine.read.PointReader;
+import io.halcyon.raftstorage.engine.read.RangeDivider;
+import io.halcyon.raftstorage.engine.read.RangeDivision;
 import io.halcyon.raftstorage.engine.read.RangeScanner;
 import io.halcyon.raftstorage.engine.read.RecordScanner;
 import io.halcyon.raftstorage.engine.read.RowVisitor;
@@ -55,6 +57,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -340,6 +343,13 @@ public final class ShardStore implements SstWriter, AutoCloseable {
   public BatchScanResult scanBatches(
       byte[] start, byte[] end, long readAt, int examinedMax, RowVisitor visitor) {
     return gate.call(() -> batchScanner.scan(start, end, readAt, examinedMax, visitor));
+  }
+
+  /// Divides a range for {@link #scanBatches}; see {@link RangeDivider#divide}.
+  public @Nullable RangeDivision divide(
+      byte[] start, byte[] end, int threads, int keysMin, BooleanSupplier isWanted) {
+    RangeDivider divider = new RangeDivider(database, rows.cachedRuns(), isWanted);
+    return gate.call(() -> divider.divide(start, end, threads, keysMin));
   }
 
   /// Passes a random sample of a range's newest keys to a consumer; see {@link BlockSampler}.
