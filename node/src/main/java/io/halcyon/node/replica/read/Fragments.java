@@ -7,12 +7,12 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.TokenSet;
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.command.Reply;
 import io.halcyon.node.replica.evaluation.CurrentParticipant;
+import io.halcyon.node.replica.read.PageReads.OwnedKeyFilter;
 import io.halcyon.node.replica.state.InFlightEntry;
 import io.halcyon.node.replica.state.LeaderState;
 import io.halcyon.node.replica.state.Lease;
@@ -25,40 +25,33 @@ import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.internal.v1.ShardFragmentRequest;
 import io.halcyon.proto.internal.v1.ShardFragmentResponse;
 import io.halcyon.proto.internal.v1.SqlFailure;
-import io.halcyon.raftstorage.engine.cache.DecodedBatch;
-import io.halcyon.raftstorage.engine.read.BatchScanResult;
-import io.halcyon.raftstorage.engine.read.RowVisitor;
-import io.halcyon.sql.encoding.EntryColumns;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.fragment.FragmentRun;
 import io.halcyon.sql.fragment.KeySample;
-import io.halcyon.sql.fragment.LocalEntries;
+import io.halcyon.sql.fragment.LookupRun;
 import io.halcyon.sql.fragment.MultiRangeFragment;
 import io.halcyon.sql.fragment.PageCounts;
 import io.halcyon.sql.fragment.SampleRequest;
-import io.halcyon.txn.participant.IntentIndex;
-import io.halcyon.txn.record.Key;
-import io.halcyon.txn.record.Span;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Evaluates pushed-down fragments of SQL statements over a shard's rows.
 ///
-/// The caller's transaction has already read the range, and the ranges of colocated joins, at the
+/// The caller's transaction has already read the range, and the ranges of joins and lookups, at the
 /// timestamp, at this leader or an earlier one. So nothing more is written there at or below the
 /// timestamp (C1, T1), except by existing intents. While there are such intents, the response lists
 /// them and nothing is evaluated. Otherwise the snapshot is immutable, and is read without the
 /// participant. The intent batches of an ended transaction are merged in instead ({@link
 /// IntentMergingScan}).
+///
+/// A {@link LookupRun} waits only for the intents of the ranges that it scans. It leaves a row with
+/// an intent to the router.
 ///
 /// The transaction's own writes come with the request ({@link WriteOverlay}).
 ///
@@ -67,11 +60,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Calls block on the store. Thread-safe.
 public final class Fragments {
-  /// A page ends after about this many keys, so that no request holds its thread for long.
-  private static final int EXAMINED_MAX = 100_000;
-
-  /// A page also ends with the batch in which this time has elapsed, since expressions can be
-  /// arbitrarily expensive.
+  /// A page ends at the latest with the batch in which this time has elapsed, since expressions can
+  /// be arbitrarily expensive.
   private static final Duration SLICE = Duration.ofMillis(200);
 
   private final ReplicaRole role;
@@ -247,40 +237,7 @@ public final class Fragments {
       if (sample != null) {
         return sample(request, sample, keyFilter, going);
       }
-      WriteOverlay.Writes writes = WriteOverlay.Writes.of(request.getWritesList());
-      ColocatedReads colocated = new ColocatedReads(keyFilter, writes, readAt);
-      byte[] from = request.getStart().toByteArray();
-      byte[] to = request.getEnd().toByteArray();
-      var requested = MultiRangeFragment.of(fragment, from, to);
-      FragmentRun run = FragmentRun.of(requested.fragment(), colocated, going);
-      Walk walk = walk(from, to, readAt);
-      List<ByteString> blocking = new ArrayList<>(walk.blocking);
-      run.forEachColocatedRange((start, end) -> blocking.addAll(colocated.blocking(start, end)));
-      if (!blocking.isEmpty()) {
-        return blocked(blocking);
-      }
-      long begun = clock.physical().monotonicNanos();
-      Predicate<EntryColumns> taker =
-          batch -> run.take(batch) && clock.physical().monotonicNanos() - begun < SLICE.toNanos();
-      WriteOverlay rows = new WriteOverlay(writes, from, to, new Rows(run, keyFilter, taker));
-      BatchScanResult scanned = rows.finish(walk.over.apply(requested.ranges(), rows));
-      PageCounts counts = run.counts();
-      if (!request.getBulk()) {
-        data.load().recordRows(from, counts.read());
-        counts.colocated().forEach(read -> data.load().recordRows(from, read));
-      }
-      ShardFragmentResponse.Builder response =
-          ShardFragmentResponse.newBuilder()
-              .setOfTokens(keyFilter.tokens != null)
-              .setRowsRead(counts.read())
-              .setRowsMatched(counts.matched())
-              .addAllColocatedRowsRead(counts.colocated())
-              .setOutput(UnsafeByteOperations.unsafeWrap(run.finish()));
-      byte[] resume = scanned.resumeKey();
-      if (resume != null) {
-        response.setResume(ByteString.copyFrom(resume));
-      }
-      return new Evaluated(bytes(response), Math.max(scanned.shown(), colocated.shown));
+      return page(request, fragment, keyFilter, going);
     } catch (SqlError e) {
       String detail = e.detail();
       String hint = e.hint();
@@ -293,6 +250,79 @@ public final class Fragments {
               .build();
       return new Evaluated(bytes(ShardFragmentResponse.newBuilder().setFailure(failure)), readAt);
     }
+  }
+
+  private Evaluated page(
+      ShardFragmentRequest request, byte[] fragment, OwnedKeyFilter keyFilter, Runnable going) {
+    PageReads reads =
+        new PageReads(
+            data,
+            participant,
+            keyFilter,
+            WriteOverlay.Writes.of(request.getWritesList()),
+            request.getReadTimestamp());
+    byte[] from = request.getStart().toByteArray();
+    byte[] to = request.getEnd().toByteArray();
+    var requested = MultiRangeFragment.of(fragment, from, to);
+    FragmentRun run = FragmentRun.of(requested.fragment(), reads, going);
+    LookupRun lookup = LookupRun.of(run, new KeyRange(from, to, null), reads);
+    if (lookup != null) {
+      List<ByteString> blocking = new ArrayList<>();
+      lookup
+          .scannedRanges()
+          .forEach(range -> blocking.addAll(reads.blocking(range.start(), range.toBefore())));
+      if (!blocking.isEmpty()) {
+        return blocked(blocking);
+      }
+      BooleanSupplier hasTime = slice();
+      LookupRun.Result result =
+          lookup.evaluate(() -> {
+            going.run();
+            return hasTime.getAsBoolean();
+          });
+      return evaluated(request, result.counts(), result.output(), result.resume(), reads);
+    }
+    PageReads.Walk walk = reads.walk(from, to);
+    List<ByteString> blocking = new ArrayList<>(walk.blocking());
+    run.forEachColocatedRange((start, end) -> blocking.addAll(reads.blocking(start, end)));
+    if (!blocking.isEmpty()) {
+      return blocked(blocking);
+    }
+    BooleanSupplier hasTime = slice();
+    byte[] resume =
+        reads.feed(
+            walk, requested.ranges(), run, batch -> run.take(batch) && hasTime.getAsBoolean());
+    return evaluated(request, run.counts(), run.finish(), resume, reads);
+  }
+
+  /// Starts a page's time, and returns the test of whether some is left.
+  private BooleanSupplier slice() {
+    long begun = clock.physical().monotonicNanos();
+    return () -> clock.physical().monotonicNanos() - begun < SLICE.toNanos();
+  }
+
+  private Evaluated evaluated(
+      ShardFragmentRequest request,
+      PageCounts counts,
+      byte[] output,
+      byte @Nullable [] resume,
+      PageReads reads) {
+    if (!request.getBulk()) {
+      byte[] from = request.getStart().toByteArray();
+      data.load().recordRows(from, counts.read());
+      counts.colocated().forEach(read -> data.load().recordRows(from, read));
+    }
+    ShardFragmentResponse.Builder response =
+        ShardFragmentResponse.newBuilder()
+            .setOfTokens(request.getFirstsCount() > 0)
+            .setRowsRead(counts.read())
+            .setRowsMatched(counts.matched())
+            .addAllColocatedRowsRead(counts.colocated())
+            .setOutput(UnsafeByteOperations.unsafeWrap(output));
+    if (resume != null) {
+      response.setResume(ByteString.copyFrom(resume));
+    }
+    return new Evaluated(bytes(response), reads.shown());
   }
 
   private Evaluated blocked(List<ByteString> keys) {
@@ -331,150 +361,15 @@ public final class Fragments {
     return new Evaluated(
         bytes(
             ShardFragmentResponse.newBuilder()
-                .setOfTokens(keyFilter.tokens != null)
+                .setOfTokens(keyFilter.tokens() != null)
                 .setRowsRead(sampler.keysRead())
                 .setOutput(UnsafeByteOperations.unsafeWrap(sample.toBytes()))),
         0);
   }
 
-  private BatchScanResult walk(List<KeyRange> ranges, long readAt, WriteOverlay rows) {
-    long shown = 0;
-    for (KeyRange range : ranges) {
-      if (rows.isFull()) {
-        return new BatchScanResult(range.start(), shown);
-      }
-      BatchScanResult end =
-          data.store().scanBatches(range.start(), range.toBefore(), readAt, EXAMINED_MAX, rows);
-      shown = Math.max(shown, end.shown());
-      if (end.resumeKey() != null) {
-        return new BatchScanResult(end.resumeKey(), shown);
-      }
-    }
-    return new BatchScanResult(null, shown);
-  }
-
-  /// @param blocking the keys of the intents that must be decided first
-  /// @param merged whether the scan merges in intent batches
-  private record Walk(
-      List<ByteString> blocking,
-      boolean merged,
-      BiFunction<List<KeyRange>, WriteOverlay, BatchScanResult> over) {}
-
-  private Walk walk(byte[] start, byte[] end, long readAt) {
-    List<ByteString> blocking =
-        Exports.blocking(data, participant.intentIndex(), start, end, readAt);
-    Span span = new Span(new Key(start), new Key(end));
-    IntentIndex index = participant.intentIndex();
-    if (blocking.isEmpty() || index == null || !index.isResolving(span)) {
-      return new Walk(blocking, false, (ranges, rows) -> walk(ranges, readAt, rows));
-    }
-    IntentMergingScan merged = new IntentMergingScan(data, index, span, readAt);
-    return new Walk(
-        Lists.map(merged.blocking(), key -> ByteString.copyFrom(key.bytes())),
-        true,
-        (_, rows) -> merged.walk(rows));
-  }
-
-  /// Reads the right inputs of colocated joins for one page.
-  private final class ColocatedReads implements LocalEntries {
-    private final OwnedKeyFilter keyFilter;
-    private final WriteOverlay.Writes writes;
-    private final long readAt;
-    private boolean hasIntents;
-    private long shown;
-
-    ColocatedReads(OwnedKeyFilter keyFilter, WriteOverlay.Writes writes, long readAt) {
-      this.keyFilter = keyFilter;
-      this.writes = writes;
-      this.readAt = readAt;
-    }
-
-    /// Returns the keys of the intents that block a range. Must be called for each range before it
-    /// is read.
-    List<ByteString> blocking(byte[] start, byte[] end) {
-      Walk walk = walk(start, end, readAt);
-      hasIntents |= walk.merged;
-      return walk.blocking;
-    }
-
-    @Override
-    public byte[] read(
-        byte[] start, byte[] end, FragmentRun decoder, Consumer<EntryColumns> taker) {
-      Walk walk = hasIntents ? walk(start, end, readAt) : null;
-      if (walk != null && !walk.blocking.isEmpty()) {
-        return start;
-      }
-      Predicate<EntryColumns> once =
-          batch -> {
-            taker.accept(batch);
-            return false;
-          };
-      WriteOverlay rows = new WriteOverlay(writes, start, end, new Rows(decoder, keyFilter, once));
-      List<KeyRange> range = List.of(new KeyRange(start, end, null));
-      BatchScanResult scanned =
-          rows.finish(walk == null ? walk(range, readAt, rows) : walk.over.apply(range, rows));
-      shown = Math.max(shown, scanned.shown());
-      return Objects.requireNonNullElse(scanned.resumeKey(), end);
-    }
-  }
-
   private static void requireAwaited(Reply reply) {
     if (reply.isAbandoned()) {
       throw failed(new Failure.DeadlineExceeded("a batch of rows was not evaluated in time"));
-    }
-  }
-
-  /// Selects the rows that the shard owns, optionally only those of some tokens.
-  private record OwnedKeyFilter(Ownership ownership, @Nullable TokenSet tokens) {
-    boolean has(byte[] key, int keyLength) {
-      return ownership.owns(key, keyLength)
-          && (tokens == null || tokens.contains(StoredKey.token(key, 0, keyLength)));
-    }
-  }
-
-  private record Rows(FragmentRun run, OwnedKeyFilter keyFilter, Predicate<EntryColumns> taker)
-      implements RowVisitor {
-    @Override
-    public boolean wants(byte[] key, int keyLength) {
-      return keyFilter.has(key, keyLength);
-    }
-
-    @Override
-    public boolean add(byte[] key, int keyLength, byte[] value, int valueOffset, int valueLength) {
-      return run.add(key, keyLength, value, valueOffset, valueLength);
-    }
-
-    @Override
-    public DecodedBatch finishBatch() {
-      return new FilteredColumns(keyFilter, run.batch());
-    }
-
-    @Override
-    public boolean accepts(DecodedBatch decoded) {
-      return decoded instanceof FilteredColumns owned
-          && owned.keyFilter.equals(keyFilter)
-          && run.accepts(owned.columns);
-    }
-
-    @Override
-    public boolean take(DecodedBatch decoded) {
-      return taker.test(((FilteredColumns) decoded).columns);
-    }
-  }
-
-  /// The columns of the rows that a filter has selected.
-  private record FilteredColumns(OwnedKeyFilter keyFilter, EntryColumns columns)
-      implements DecodedBatch {
-    @Override
-    public long bytes() {
-      return columns.bytes();
-    }
-
-    @Override
-    public DecodedBatch merge(DecodedBatch earlier) {
-      return earlier instanceof FilteredColumns owned && owned.keyFilter.equals(keyFilter)
-          ? new FilteredColumns(keyFilter, columns.with(owned.columns))
-          : this;
     }
   }
 

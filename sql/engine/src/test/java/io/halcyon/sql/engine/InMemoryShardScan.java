@@ -3,14 +3,17 @@ package io.halcyon.sql.engine;
 import static io.halcyon.sql.engine.InMemoryStorage.PAGE;
 
 import io.halcyon.sql.encoding.EntryColumns;
+import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.fragment.Fragment;
 import io.halcyon.sql.fragment.FragmentRun;
 import io.halcyon.sql.fragment.LocalEntries;
+import io.halcyon.sql.fragment.LookupRun;
 import io.halcyon.sql.fragment.MultiRangeFragment;
 import io.halcyon.sql.fragment.PageCounts;
 import io.halcyon.sql.storage.ShardScan;
 import java.util.Arrays;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -22,36 +25,21 @@ final class InMemoryShardScan implements ShardScan {
   private final NavigableMap<byte[], byte[]> left = new TreeMap<>(Arrays::compareUnsigned);
   private final LocalEntries local;
   private final int batches;
+  // The unread range of a fragment with a lookup.
+  private @Nullable KeyRange lookups;
   private Consumer<PageCounts> onPage = _ -> {};
 
   InMemoryShardScan(
       InMemoryStorage storage, NavigableMap<byte[], byte[]> rows, MultiRangeFragment request) {
     this.storage = storage;
     this.fragment = request.fragment();
-    this.local = local(rows);
+    this.local = new InMemoryEntries(storage, rows);
+    this.lookups = Fragment.of(fragment).lookup() == null ? null : request.ranges().getFirst();
     // Joins keep state from batch to batch.
     this.batches = Fragment.of(fragment).joins().isEmpty() ? 1 : 20;
-    request.ranges().forEach(range -> left.putAll(rows.subMap(range.start(), range.toBefore())));
-  }
-
-  private static LocalEntries local(NavigableMap<byte[], byte[]> snapshot) {
-    return (start, end, decoder, taker) -> {
-      int rows = 0;
-      boolean longer = true;
-      byte[] next = end;
-      for (var entry : snapshot.subMap(start, end).entrySet()) {
-        byte[] key = entry.getKey();
-        if (!longer || rows++ == 9 * PAGE) {
-          next = key;
-          break;
-        }
-        longer = decoder.add(key, key.length, entry.getValue(), 0, entry.getValue().length);
-      }
-      if (rows > 0) {
-        taker.accept(decoder.batch());
-      }
-      return next;
-    };
+    if (lookups == null) {
+      request.ranges().forEach(range -> left.putAll(rows.subMap(range.start(), range.toBefore())));
+    }
   }
 
   @Override
@@ -62,6 +50,9 @@ final class InMemoryShardScan implements ShardScan {
   @Override
   public byte @Nullable [] next() {
     storage.asked();
+    if (lookups != null) {
+      return lookUp(lookups);
+    }
     if (left.isEmpty()) {
       return null;
     }
@@ -86,6 +77,20 @@ final class InMemoryShardScan implements ShardScan {
     onPage.accept(run.counts());
     storage.evaluatedPages.add(page.length);
     return page;
+  }
+
+  private byte[] lookUp(KeyRange range) {
+    LookupRun run =
+        Objects.requireNonNull(
+            LookupRun.of(FragmentRun.of(fragment, local, () -> {}), range, local));
+    // Pages end after a few steps, as they do when their time is over.
+    int[] steps = {0};
+    LookupRun.Result page = run.evaluate(() -> steps[0]++ < 20);
+    lookups = page.resume() == null ? null : range.between(page.resume(), range.toBefore());
+    storage.counts().lookups++;
+    onPage.accept(page.counts());
+    storage.evaluatedPages.add(page.output().length);
+    return page.output();
   }
 
   @Override

@@ -134,6 +134,9 @@ public final class InMemoryStorage implements Storage {
     public long rowsWritten;
     public long bytesWritten;
 
+    /// How many pages of lookups the shards have evaluated.
+    public long lookups;
+
     /// How many transactions the thread has begun.
     public long transactions;
 

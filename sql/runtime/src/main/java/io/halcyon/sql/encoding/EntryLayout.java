@@ -273,6 +273,12 @@ public final class EntryLayout {
         part.keyType(), value == null ? null : KeyColumns.toKey(part.type(), value), part.order());
   }
 
+  /// Returns the error for an entry whose row does not exist.
+  public SqlError entryWithoutRow() {
+    return new SqlError(
+        SqlState.DATA_CORRUPTED, "index \"%s\" has an entry without a row".formatted(index.name()));
+  }
+
   private SqlError tooLarge(KeyCodecException cause) {
     return switch (cause.reason()) {
       case UNSUPPORTED_TYPE -> SqlError.unsupported(cause.getMessage() + " of an index");

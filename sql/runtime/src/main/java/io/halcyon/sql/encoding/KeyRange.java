@@ -28,6 +28,21 @@ public record KeyRange(
     return keys.stream().map(key -> new KeyRange(key, null, null)).toList();
   }
 
+  /// Truncates a bound to a length that shards accept. The same keys sort before the result.
+  public static byte[] cut(byte[] bound) {
+    if (bound.length <= StoredKey.KEY_BYTES_MAX) {
+      return bound;
+    }
+    byte[] cut = Arrays.copyOf(bound, StoredKey.KEY_BYTES_MAX + 1);
+    cut[StoredKey.KEY_BYTES_MAX] = 0;
+    return cut;
+  }
+
+  /// Returns whether another range has the same start and end.
+  public boolean hasBoundsOf(KeyRange other) {
+    return Arrays.equals(start, other.start) && Arrays.equals(end, other.end);
+  }
+
   public boolean isEmpty() {
     return Arrays.compareUnsigned(start, toBefore()) >= 0;
   }

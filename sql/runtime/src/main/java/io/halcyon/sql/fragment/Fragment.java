@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// @param enough a page may end once it returns this many rows
 /// @param joins run after the predicates. `columns` and `groups` are over the joined row: the
 ///   table's columns, then those that each join appends
+/// @param lookup how the shard finds the entries; null if it reads those of the requested range
 public record Fragment(
     TableDescriptor table,
     int index,
@@ -47,12 +48,16 @@ public record Fragment(
     @Nullable Groups groups,
     @Nullable TopN topN,
     int enough,
-    List<FragmentJoin> joins) {
+    List<FragmentJoin> joins,
+    @Nullable Lookup lookup) {
 
   private static final int VERSION = 1;
 
   /// Earlier releases must reject joins rather than ignore them.
   private static final int VERSION_WITH_JOINS = 2;
+
+  /// Only a finalized cluster is sent lookups.
+  private static final int VERSION_WITH_LOOKUP = 3;
 
   private static final int DESCENDING = 1;
   private static final int NULLS_FIRST = 2;
@@ -71,6 +76,19 @@ public record Fragment(
     joins = List.copyOf(joins);
   }
 
+  /// Creates a fragment without a lookup.
+  public Fragment(
+      TableDescriptor table,
+      int index,
+      List<BoundExpression> conditions,
+      List<Integer> columns,
+      @Nullable Groups groups,
+      @Nullable TopN topN,
+      int enough,
+      List<FragmentJoin> joins) {
+    this(table, index, conditions, columns, groups, topN, enough, joins, null);
+  }
+
   /// Creates a fragment without joins.
   public Fragment(
       TableDescriptor table,
@@ -81,6 +99,10 @@ public record Fragment(
       @Nullable TopN topN,
       int enough) {
     this(table, index, conditions, columns, groups, topN, enough, List.of());
+  }
+
+  public Fragment with(Lookup step) {
+    return new Fragment(table, index, conditions, columns, groups, topN, enough, joins, step);
   }
 
   /// Returns the types of the joined row.
@@ -100,14 +122,19 @@ public record Fragment(
 
   public byte[] toBytes() {
     ByteSink out = new ByteSink();
-    out.octet(joins.isEmpty() ? VERSION : VERSION_WITH_JOINS);
+    int version =
+        lookup != null ? VERSION_WITH_LOOKUP : joins.isEmpty() ? VERSION : VERSION_WITH_JOINS;
+    out.octet(version);
     byte[] descriptor = DescriptorCodec.format(table);
     out.unsigned(descriptor.length);
     out.bytes(descriptor);
     writeOwnTypes(out);
     out.unsigned(index);
     all(conditions, out);
-    if (!joins.isEmpty()) {
+    if (lookup != null) {
+      lookup.write(out);
+    }
+    if (version != VERSION) {
       out.unsigned(joins.size());
       joins.forEach(join -> join.write(out));
     }
@@ -148,7 +175,7 @@ public record Fragment(
   public static Fragment of(byte[] bytes) {
     ByteSource in = new ByteSource(bytes);
     int version = in.octet();
-    if (version != VERSION && version != VERSION_WITH_JOINS) {
+    if (version < VERSION || version > VERSION_WITH_LOOKUP) {
       throw ValueCodec.corrupted("fragment");
     }
     byte[] descriptor = in.slice((int) in.unsigned()).rest();
@@ -163,6 +190,7 @@ public record Fragment(
     TableDescriptor table = unresolved.resolved(own::get);
     int index = (int) in.unsigned();
     List<BoundExpression> conditions = all(in);
+    Lookup lookup = version == VERSION_WITH_LOOKUP ? Lookup.read(in) : null;
     List<FragmentJoin> joins = new ArrayList<>();
     for (int left = version == VERSION ? 0 : count(in); left > 0; left--) {
       joins.add(FragmentJoin.read(in));
@@ -182,7 +210,7 @@ public record Fragment(
     }
     int enough = in.remaining() == 0 ? Integer.MAX_VALUE : (int) in.unsigned();
     TopN topN = in.remaining() == 0 ? null : ranking(in);
-    return new Fragment(table, index, conditions, columns, groups, topN, enough, joins);
+    return new Fragment(table, index, conditions, columns, groups, topN, enough, joins, lookup);
   }
 
   /// Returns a hash of the parts that determine how a fragment's entries are decoded: table, types
@@ -196,7 +224,7 @@ public record Fragment(
     var _ = ownTypes(in);
     var _ = in.unsigned();
     MessageDigest hash = EntryDigest.sha256();
-    hash.update(bytes, 0, bytes.length - in.remaining());
+    hash.update(bytes, 1, bytes.length - in.remaining() - 1);
     return hash.digest();
   }
 

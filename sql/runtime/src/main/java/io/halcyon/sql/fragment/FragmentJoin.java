@@ -79,12 +79,12 @@ public record FragmentJoin(JoinStep step, Input right) {
         new JoinStep(kind, types, leftKeys, rightKeys, residual), new Broadcast(rows));
   }
 
-  private static void sized(byte[] bytes, ByteSink out) {
+  static void sized(byte[] bytes, ByteSink out) {
     out.unsigned(bytes.length);
     out.bytes(bytes);
   }
 
-  private static ByteSource sized(ByteSource in) {
+  static ByteSource sized(ByteSource in) {
     return in.slice(Fragment.count(in));
   }
 }

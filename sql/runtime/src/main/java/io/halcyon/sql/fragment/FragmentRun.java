@@ -162,6 +162,10 @@ public final class FragmentRun {
     }
   }
 
+  Fragment fragment() {
+    return fragment;
+  }
+
   EntryLayout entries() {
     return entries;
   }
@@ -312,14 +316,33 @@ public final class FragmentRun {
   /// @throws io.halcyon.sql.error.SqlError if an expression fails
   public boolean take(EntryColumns read) {
     for (byte[] key : read.skippedKeys()) {
-      passedOver.unsigned(key.length);
-      passedOver.bytes(key);
-      readRows++;
-      returnedRows++;
+      var _ = skip(key);
     }
-    return (read.rows() == 0 || evaluate(read))
-        && passedOver.length() < OUTPUT_BYTES
-        && returnedRows < fragment.enough();
+    return (read.rows() == 0 || evaluate(read)) && hasRoom();
+  }
+
+  /// Leaves a row to the router, and returns whether the page can take more rows.
+  boolean skip(byte[] key) {
+    passedOver.unsigned(key.length);
+    passedOver.bytes(key);
+    readRows++;
+    returnedRows++;
+    return hasRoom();
+  }
+
+  private boolean hasRoom() {
+    return passedOver.length() < OUTPUT_BYTES && returnedRows < fragment.enough();
+  }
+
+  /// Counts the matching rows of a batch as returned, without returning them. Rows with out-of-line
+  /// values count as matching.
+  int discard(EntryColumns read) {
+    int apart = read.skippedKeys().size();
+    int matching = apart + (read.rows() == 0 ? 0 : filtered(read).size());
+    readRows += apart;
+    matchedRows += apart;
+    returnedRows += matching;
+    return matching;
   }
 
   private boolean evaluate(EntryColumns read) {

@@ -1,8 +1,6 @@
 package io.halcyon.sql.table.scan;
 
 import io.halcyon.core.failure.SqlState;
-import io.halcyon.core.key.StoredKey;
-import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.sql.access.AccessCosts;
 import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.encoding.BlockLayout;
@@ -23,6 +21,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.DoubleSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the index entries in a list of key ranges, a page at a time. Points and short ranges are
@@ -77,6 +76,9 @@ public final class EntrySource {
   private @Nullable BlockReader blockReader;
   private DoubleSupplier density = () -> 1;
   private @Nullable RangeQuota quota;
+  private Predicate<KeyRange> delegates = _ -> false;
+  private long delegatesAfter = Long.MAX_VALUE;
+  private @Nullable KeyRange delegated;
   private boolean peeks;
   private boolean hasLongPages;
   private @Nullable Runnable beforeFirstRead;
@@ -154,6 +156,44 @@ public final class EntrySource {
     quota = matches;
   }
 
+  /// Makes this source pause, by returning null, at the remainder of a long range or search. The
+  /// consumer must {@linkplain #takeDelegated take} it, and may then continue.
+  ///
+  /// @param atShards whether the shards can read a remainder
+  /// @param entries how many entries of a range are read first
+  void delegateIfLong(Predicate<KeyRange> atShards, int entries) {
+    if (postings == null) {
+      delegates = atShards;
+      delegatesAfter = entries;
+    } else {
+      postings.delegateIfLong(atShards, options.rowsMax() == Long.MAX_VALUE);
+    }
+  }
+
+  /// Returns and clears the remainder at which this source has paused; null if it has not.
+  @Nullable KeyRange takeDelegated() {
+    KeyRange range = postings == null ? delegated : postings.takeDelegated();
+    delegated = null;
+    return range;
+  }
+
+  /// Makes this source read a remainder that the shards could not, and delegate no other.
+  void takeBack(KeyRange rest) {
+    restoreRemainder(rest);
+    delegatesAfter = Long.MAX_VALUE;
+  }
+
+  /// Ranges that are read together are delegated only if they are much longer than a page, and none
+  /// is if the next page should satisfy the consumer.
+  private boolean shouldDelegate(KeyRange rest) {
+    long expected = options.rowsMax() - rows;
+    return rangeRows >= delegatesAfter
+        && rest.end() != null
+        && (remaining.size() == 1 || rangeRows > 2 * Batch.ROWS)
+        && (expected <= 0 || expected > Batch.ROWS)
+        && delegates.test(rest);
+  }
+
   private int rowsEach() {
     return quota == null ? options.rowsEach() : quota.entriesEach();
   }
@@ -174,7 +214,11 @@ public final class EntrySource {
       remaining.addAll(postings.next(pageRows));
       pageRows = Math.min(Batch.ROWS, pageRows * 4);
     }
-    return !remaining.isEmpty();
+    if (!remaining.isEmpty() && shouldDelegate(remaining.getFirst())) {
+      delegated = remaining.getFirst();
+      skipRemainder();
+    }
+    return delegated == null && !remaining.isEmpty();
   }
 
   /// Returns the next non-empty page; null at the end.
@@ -195,11 +239,15 @@ public final class EntrySource {
 
   /// Returns the unread part of a long range if shards can evaluate it; otherwise null.
   @Nullable KeyRange pushableRemainder() {
+    return options.reverse() ? null : longRemainder();
+  }
+
+  /// As {@link #pushableRemainder}, in either direction.
+  @Nullable KeyRange longRemainder() {
     dropSatisfiedRanges();
     KeyRange rest = remaining.peekFirst();
     return rest != null
             && rest.end() != null
-            && !options.reverse()
             && (rangeRows >= AccessCosts.LONG_ROWS || beginsWithManyDeletions(rest))
             && transaction.canScanAtShards(rest)
         ? rest
@@ -221,6 +269,20 @@ public final class EntrySource {
   void skipRemainder() {
     remaining.removeFirst();
     rangeRows = 0;
+  }
+
+  /// Replaces the range that {@link #longRemainder} returned with what the caller has left of it.
+  ///
+  /// @param taken the number of rows that the caller has found before `rest`
+  void replaceRemainder(@Nullable KeyRange rest, long taken) {
+    rows += taken;
+    pageRows = Math.clamp(options.rowsMax() - rows, FIRST_PAGE, Batch.ROWS);
+    if (rest == null) {
+      skipRemainder();
+    } else {
+      remaining.removeFirst();
+      remaining.addFirst(rest);
+    }
   }
 
   /// Undoes {@link #skipRemainder}.
@@ -321,9 +383,7 @@ public final class EntrySource {
   private Page range(KeyRange range) {
     int most = Math.min(pageRows, rowsEach());
     ScanPage page =
-        range.blocks() == BlockLayout.NONE
-                || range.part() != null
-                || StoredKey.colocationGroup(range.start()) != ColocationGroups.NONE
+        range.blocks() == BlockLayout.NONE || ShardLookup.isOnOneShard(range)
             ? transaction.scan(new ScanRequest(range, most, options.reverse(), hint, 0))
             : blockReader().read(range, most, options.reverse(), hint);
     if (page.more() && page.keys().size() < rowsEach()) {

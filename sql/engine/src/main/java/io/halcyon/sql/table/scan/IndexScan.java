@@ -5,10 +5,12 @@ import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.fragment.Lookup;
 import io.halcyon.sql.index.DisjunctionMatch;
 import io.halcyon.sql.index.IndexLayout;
 import io.halcyon.sql.index.IndexMatch;
 import io.halcyon.sql.index.TermScan;
+import io.halcyon.sql.index.TermSearch;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.scan.EntrySource.RangeReadOptions;
 import io.halcyon.sql.value.Batch;
@@ -117,6 +119,20 @@ record IndexScan(
   /// Returns the search of an inverted index; null if the scan reads its ranges directly.
   @Nullable TermScan terms() {
     return isPointLookup() ? null : bounds.terms();
+  }
+
+  /// Returns the terms to search for; null if all rows in the ranges must be checked.
+  Lookup.@Nullable Terms termSearch(EvaluationContext context) {
+    TermScan terms = terms();
+    TermSearch search = terms == null ? null : TermSearch.of(terms.conditions(), context);
+    return search == null || ranges.isEmpty() || ranges.getFirst().end() == null
+        ? null
+        : new Lookup.Terms(path.index(), search.terms(), search.needed());
+  }
+
+  /// Returns whether it reads ranges, and needs more than the leading rows of each.
+  boolean needsWholeRanges() {
+    return !isPointLookup() && rowsEach == Integer.MAX_VALUE && !path.demand().eachInOrder();
   }
 
   /// Returns whether the scan reads one row that its key alone selects. With a further predicate

@@ -15,7 +15,6 @@ import io.halcyon.sql.fragment.Fragment;
 import io.halcyon.sql.fragment.FragmentJoin;
 import io.halcyon.sql.fragment.JoinStep;
 import io.halcyon.sql.index.IndexMatch;
-import io.halcyon.sql.storage.ScanAccess;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.value.Batch;
@@ -213,13 +212,6 @@ record JoinFragments(
 
   private BatchSource rows(TableAccess access, List<byte[]> keys) {
     TableLayout layout = layouts.apply(access.relation().id());
-    ScanAccess stored = transaction.storageOf(layout.table());
-    return new RowSource(
-        stored,
-        layout,
-        layout.rows(),
-        new EntrySource(stored, KeyRange.points(keys), EntrySource.RangeReadOptions.ALL, null),
-        access,
-        context);
+    return RowSource.ofKeys(transaction.storageOf(layout.table()), layout, keys, access, context);
   }
 }

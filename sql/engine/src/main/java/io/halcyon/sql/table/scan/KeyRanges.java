@@ -143,8 +143,8 @@ public record KeyRanges(List<KeyRange> ranges, boolean exact) {
       byte[] after = encode(part, LabelPath.subtreeEnd(root));
       // If the bound is too long for a key, so are all descendants but the root.
       byte[] to = after == null ? null : concat(prefix, after);
-      byte[] start = cut(descending && to != null ? end(to) : from);
-      byte[] end = cut(descending || to == null ? end(from) : to);
+      byte[] start = KeyRange.cut(descending && to != null ? end(to) : from);
+      byte[] end = KeyRange.cut(descending || to == null ? end(from) : to);
       if (Arrays.compareUnsigned(start, end) < 0) {
         ranges.add(new KeyRange(start, end, shard));
       }
@@ -376,8 +376,8 @@ public record KeyRanges(List<KeyRange> ranges, boolean exact) {
         end = inclusive ? end(bound) : bound;
       }
     }
-    start = cut(start);
-    end = cut(end);
+    start = KeyRange.cut(start);
+    end = KeyRange.cut(end);
     return Arrays.compareUnsigned(start, end) < 0 ? new KeyRange(start, end, shard) : null;
   }
 
@@ -403,16 +403,6 @@ public record KeyRanges(List<KeyRange> ranges, boolean exact) {
   private static KeyPart asText(KeyPart part) {
     return new KeyPart(
         part.ordinal(), part.expression(), Types.TEXT, part.keyType(), part.order(), true);
-  }
-
-  /// Truncates a bound to a length that shards accept. The same keys sort before the result.
-  static byte[] cut(byte[] bound) {
-    if (bound.length <= StoredKey.KEY_BYTES_MAX) {
-      return bound;
-    }
-    byte[] cut = Arrays.copyOf(bound, StoredKey.KEY_BYTES_MAX + 1);
-    cut[StoredKey.KEY_BYTES_MAX] = 0;
-    return cut;
   }
 
   static byte[] end(byte[] prefix) {

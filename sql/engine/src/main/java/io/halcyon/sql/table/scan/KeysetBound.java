@@ -80,7 +80,7 @@ record KeysetBound(List<KeyPart> parts, List<Comparison> fields, boolean whole) 
     boolean inclusive =
         !whole || kind == Comparison.Kind.GREATER_OR_EQUAL || kind == Comparison.Kind.LESS_OR_EQUAL;
     boolean lower = kind.fromBelow() != parts.getFirst().order().descending();
-    byte[] at = KeyRanges.cut(inclusive == lower ? bound : KeyRanges.end(bound));
+    byte[] at = KeyRange.cut(inclusive == lower ? bound : KeyRanges.end(bound));
     byte[] start = lower && Arrays.compareUnsigned(at, range.start()) > 0 ? at : range.start();
     byte[] end = !lower && Arrays.compareUnsigned(at, range.toBefore()) < 0 ? at : range.toBefore();
     return Arrays.compareUnsigned(start, end) < 0 ? new KeyRange(start, end, range.part()) : null;

@@ -20,12 +20,15 @@ import io.halcyon.sql.fragment.FragmentOutput;
 import io.halcyon.sql.fragment.MultiRangeFragment;
 import io.halcyon.sql.fragment.Partials;
 import io.halcyon.sql.fragment.StateCodec;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.memory.ExpressionMemory;
 import io.halcyon.sql.plan.logical.Fallibility;
 import io.halcyon.sql.storage.ScanAccess;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.WritePage;
 import io.halcyon.sql.storage.WritePage.Write;
+import io.halcyon.sql.text.Trigrams;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
@@ -35,6 +38,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +57,11 @@ final class PushdownScan implements BatchSource {
   static final int SEGMENT_WRITES_MAX = 16 * Batch.ROWS;
 
   static final int SEGMENT_BYTES_MAX = 1 << 20;
+
+  private static final Function SIMILARITY =
+      Objects.requireNonNull(Functions.exact("similarity", List.of(Types.TEXT, Types.TEXT)));
+  private static final Function AT_LEAST =
+      Objects.requireNonNull(Functions.exact("float48ge", List.of(Types.FLOAT4, Types.FLOAT8)));
 
   private final ScanAccess transaction;
   private final ExpressionMemory expressionMemory;
@@ -119,7 +128,8 @@ final class PushdownScan implements BatchSource {
     for (BoundExpression condition : access.conditions()) {
       BoundExpression folded = Folding.fold(condition, context);
       BoundExpression inlined =
-          withConfigurations(SubqueryResultInliner.inline(folded, context), context);
+          withConfigurations(
+              withThresholds(SubqueryResultInliner.inline(folded, context), context), context);
       // Shards evaluate nothing that can fail ahead of a guard that only the router can check.
       if (pushesPredicates
           && ExpressionCodec.writes(inlined, columns, pushdown.finalized())
@@ -161,6 +171,25 @@ final class PushdownScan implements BatchSource {
         fragment,
         residual,
         groups == null ? null : states);
+  }
+
+  /// Replaces the similarity operator with a comparison, because shards have no settings.
+  private static BoundExpression withThresholds(
+      BoundExpression expression, EvaluationContext context) {
+    BoundExpression replaced =
+        BoundTrees.replaceChildren(expression, child -> withThresholds(child, context));
+    if (!(replaced instanceof BoundExpression.Call call)
+        || !call.function().implementation().equals("similarity_op")
+        || Functions.find(call.function().id()) == null) {
+      return replaced;
+    }
+    BoundExpression similarity =
+        new BoundExpression.Call(call.at(), SIMILARITY, Types.FLOAT4, -1, call.arguments(), false);
+    BoundExpression threshold =
+        new BoundExpression.Constant(
+            call.at(), Types.FLOAT8, -1, Trigrams.threshold(context.session()));
+    return new BoundExpression.Call(
+        call.at(), AT_LEAST, Types.BOOL, -1, List.of(similarity, threshold), false);
   }
 
   /// Replaces user-defined text search configurations with their definitions, because shards have
@@ -306,19 +335,28 @@ final class PushdownScan implements BatchSource {
         scan = null;
         continue;
       }
-      expressionMemory.onPageRead(output.length);
-      ByteSource evaluated = FragmentOutput.open(output, skippedKeys::add);
-      if (groups != null) {
-        FragmentOutput.groups(evaluated, groups);
-      } else {
-        ready.addAll(FragmentOutput.rows(fragment, evaluated));
-      }
+      ready.addAll(decode(output));
     }
-    return widened(ready.remove());
+    return ready.remove();
   }
 
-  /// Returns and clears the keys of the rows that the shards skipped because they have out-of-line
-  /// values.
+  Fragment fragment() {
+    return fragment;
+  }
+
+  /// Returns the full-width rows of a page of the {@link #fragment}, or merges its groups.
+  List<Batch> decode(byte[] output) {
+    expressionMemory.onPageRead(output.length);
+    ByteSource evaluated = FragmentOutput.open(output, skippedKeys::add);
+    if (groups == null) {
+      return Lists.map(FragmentOutput.rows(fragment, evaluated), this::widened);
+    }
+    FragmentOutput.groups(evaluated, groups);
+    return List.of();
+  }
+
+  /// Returns and clears the keys of the rows that the shards skipped, such as those with
+  /// out-of-line values.
   List<byte[]> skippedKeys() {
     List<byte[]> keys = List.copyOf(skippedKeys);
     skippedKeys.clear();

@@ -1,6 +1,5 @@
 package io.halcyon.sql.table.scan;
 
-import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.AccessCosts;
 import io.halcyon.sql.access.RowLocker;
@@ -136,6 +135,28 @@ public final class RowSource implements BatchSource {
     }
   }
 
+  /// Returns a source of the matching rows among those with some primary keys, in their order.
+  static RowSource ofKeys(
+      ScanAccess transaction,
+      TableLayout layout,
+      List<byte[]> keys,
+      TableAccess access,
+      EvaluationContext context) {
+    EntrySource entries =
+        new EntrySource(transaction, KeyRange.points(keys), EntrySource.RangeReadOptions.ALL, null);
+    return new RowSource(transaction, layout, layout.rows(), entries, access, context);
+  }
+
+  /// Returns whether a {@link LookupScan} could return the same rows for less: this source needs
+  /// whole rows but not their stored form, and none of its entries goes without its row.
+  boolean suitsLookups() {
+    return (fetches || index.index().primary())
+        && !raw
+        && indexFilter == null
+        && quota == null
+        && skipper == null;
+  }
+
   /// Enables pushdown for the remainder of long ranges. Rows are then returned in no particular
   /// order.
   public RowSource withPushdown(PushdownSpec pushdown) {
@@ -191,12 +212,14 @@ public final class RowSource implements BatchSource {
   }
 
   /// Allows the scan to return NULLs for its first rows, which the consumer only counts.
-  void discardFirst(long rows) {
+  ///
+  /// @param leader counts them off in a long range; null if the router must
+  void discardFirst(long rows, OffsetSkipper.@Nullable Leader leader) {
     // An entry may have lost its row to an own write; see `fetched`.
     skipper =
         fetches && transaction.writeCount() > 0
             ? null
-            : OffsetSkipper.of(index, access, rows, context);
+            : OffsetSkipper.of(index, access, rows, leader, context);
     if (skipper != null) {
       limit = access.rowsMax();
       entries.hint(null);
@@ -206,6 +229,11 @@ public final class RowSource implements BatchSource {
 
   /// Returns placeholders for the discarded rows of the next page; null at the end of the scan.
   private @Nullable Batch skipped(OffsetSkipper offset) {
+    int counted = offset.nextAtLeader(entries, counter);
+    if (counted > 0) {
+      examined += counted;
+      return placeholders(offset, counted);
+    }
     EntrySource.Page page = nextPage();
     if (page == null) {
       return null;
@@ -213,18 +241,22 @@ public final class RowSource implements BatchSource {
     context.expressionMemory().onPageRead(page.bytes());
     OffsetSkipper.Outcome outcome = offset.skip(page, decoder);
     examined += page.keys().size() - (outcome.rest() == null ? 0 : outcome.rest().keys().size());
-    passed += outcome.skipped();
     counter.matched(outcome.skipped());
     if (fetches) {
       unfetched = outcome.rest();
     } else {
       undecoded = outcome.rest();
     }
+    return placeholders(offset, outcome.skipped());
+  }
+
+  private Batch placeholders(OffsetSkipper offset, int rows) {
+    passed += rows;
     skipper = offset.isDone() ? null : offset;
     if (offset.isDone() && fetches && access.rowsMax() - passed >= Batch.ROWS) {
       hint(Batch.ROWS);
     }
-    return projected(Batches.nulls(access.relation().outputs(), outcome.skipped()));
+    return projected(Batches.nulls(access.relation().outputs(), rows));
   }
 
   RowSource countedBy(ScanCounter counter) {
@@ -467,7 +499,8 @@ public final class RowSource implements BatchSource {
     return read;
   }
 
-  private Batch projected(Batch rows) {
+  /// Returns the columns of the access, given full-width rows.
+  Batch projected(Batch rows) {
     List<Vector> columns = new ArrayList<>(access.columns().size());
     for (int ordinal : access.columns()) {
       columns.add(rows.columns().get(ordinal));
@@ -491,9 +524,7 @@ public final class RowSource implements BatchSource {
       } else if (!transaction.hasWritten(key)) {
         // Under READ COMMITTED the transaction may have deleted a later version of the row, which
         // had other entries.
-        throw new SqlError(
-            SqlState.DATA_CORRUPTED,
-            "index \"%s\" has an entry without a row".formatted(index.index().name()));
+        throw index.entryWithoutRow();
       }
     }
     unfetched = page.after(read);

@@ -22,6 +22,7 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.execute.LockDemand;
 import io.halcyon.sql.execute.SkipLockedSearch;
+import io.halcyon.sql.fragment.Lookup;
 import io.halcyon.sql.index.IndexLayout;
 import io.halcyon.sql.index.IndexMatch;
 import io.halcyon.sql.index.IndexedTable;
@@ -49,7 +50,6 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.DoublePredicate;
-import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -155,7 +155,11 @@ public final class TableReader implements Tables {
       DoublePredicate shouldContinue,
       EvaluationContext context) {
     BatchSource rows = open(access, path, context);
-    return rows instanceof RowSource paged ? paged.onlyWhile(shouldContinue) : rows;
+    return switch (rows) {
+      case RowSource paged -> paged.onlyWhile(shouldContinue);
+      case LookupScan paged -> paged.onlyWhile(shouldContinue);
+      default -> rows;
+    };
   }
 
   /// Passes all rows of a table to a consumer.
@@ -270,10 +274,11 @@ public final class TableReader implements Tables {
       ScanAccess reader, IndexScan scan, PushdownSpec pushdown, EvaluationContext context) {
     TableAccess access = scan.access();
     RowLock lock = access.lock();
-    Function<ScanAccess, EntrySource> byTerms = termSearch(scan, context);
+    boolean byTerms = scan.terms() != null;
+    Lookup.Terms search = scan.termSearch(context);
     ScanCounter counter = count(scan);
     EntrySource entries =
-        byTerms == null ? rangeEntries(reader, scan, null) : byTerms.apply(reader);
+        byTerms ? termEntries(reader, scan, search) : rangeEntries(reader, scan, null);
     if (lock != null && scan.isByKeyAlone()) {
       lockFirst(entries, scan, lock, LockDemand.of(context));
     }
@@ -290,18 +295,28 @@ public final class TableReader implements Tables {
     if (lock != null && lock.namedOnly()) {
       found.readLongPages();
     }
-    RangeQuota quota = lock == null && byTerms == null ? scan.quota() : null;
+    RangeQuota quota = lock == null && !byTerms ? scan.quota() : null;
     if (quota != null) {
       found.limitBy(quota);
     }
     long discarded = scan.path().demand().discarded();
-    if (discarded > 0 && byTerms == null && !scan.runsAtShards()) {
-      found.discardFirst(discarded);
+    boolean looksUp = lock == null && readsFreely() && scan.needsWholeRanges();
+    if (discarded > 0 && !byTerms && !scan.runsAtShards()) {
+      found.discardFirst(
+          discarded,
+          looksUp && transaction.isFinalized()
+              ? OffsetSkipper.leaderOf(reader, scan, context)
+              : null);
     }
-    if (!scan.runsAtShards() || (scan.defersLock() && access.rowsMax() < Long.MAX_VALUE)) {
-      return found;
+    PushdownSpec wanted = scan.isInAnyOrder() && !scan.defersLock() ? pushdown : PushdownSpec.NONE;
+    if (scan.runsAtShards() && !(scan.defersLock() && access.rowsMax() < Long.MAX_VALUE)) {
+      found = found.withPushdown(wanted.in(transaction));
     }
-    return found.withPushdown((scan.defersLock() ? PushdownSpec.NONE : pushdown).in(transaction));
+    ShardLookup lookup =
+        looksUp && found.suitsLookups() ? LookupScan.lookupOf(reader, scan, search) : null;
+    return lookup == null || !transaction.isFinalized()
+        ? found
+        : new LookupScan(scan, lookup, wanted.in(transaction), entries, found, counter, context);
   }
 
   /// Opens a scan that locks the rows that it returns.
@@ -311,17 +326,17 @@ public final class TableReader implements Tables {
       RowLock lock,
       PushdownSpec pushdown,
       EvaluationContext context) {
-    Function<ScanAccess, EntrySource> byTerms = termSearch(scan, context);
+    boolean byTerms = scan.terms() != null;
     ScanCounter counter = count(scan);
     RowLock onRead =
-        scan.hasPrimaryKeys() && byTerms == null
-            ? locks.lockForPoints(lock, scan.ranges().size())
-            : null;
+        scan.hasPrimaryKeys() && !byTerms ? locks.lockForPoints(lock, scan.ranges().size()) : null;
     if (onRead != null && !scan.exact()) {
       return openMatchingPoints(scan, onRead, counter, context);
     }
     EntrySource entries =
-        byTerms == null ? rangeEntries(reader, scan, onRead) : byTerms.apply(reader);
+        byTerms
+            ? termEntries(reader, scan, scan.termSearch(context))
+            : rangeEntries(reader, scan, onRead);
     if (scan.isByKeyAlone()) {
       lockFirst(entries, scan, lock, () -> true);
     }
@@ -358,15 +373,26 @@ public final class TableReader implements Tables {
         .expecting(() -> BlockReader.density(table, statistics.of(table.id())));
   }
 
-  /// Returns what opens the scan's search of an inverted index; null if it reads key ranges.
-  private @Nullable Function<ScanAccess, EntrySource> termSearch(
-      IndexScan scan, EvaluationContext context) {
-    TermScan terms = scan.terms();
-    if (terms == null) {
-      return null;
+  /// Returns the rows that an inverted index may have matches in.
+  ///
+  /// @param search null if all rows in the ranges must be checked
+  private EntrySource termEntries(
+      ScanAccess reader, IndexScan scan, Lookup.@Nullable Terms search) {
+    List<KeyRange> ranges = scan.ranges();
+    if (search == null) {
+      return new EntrySource(
+          reader, ranges, new RangeReadOptions(false, scan.rowsMax(), Integer.MAX_VALUE), null);
     }
+    TermScan terms = Objects.requireNonNull(scan.terms());
+    KeyRange within =
+        ranges.size() == 1
+            ? ranges.getFirst()
+            : new KeyRange(ranges.getFirst().start(), ranges.getLast().end(), null);
     double costLimit = termSearchCostLimit(terms, scan.access(), scan.isInAnyOrder());
-    return Postings.opener(terms, scan.ranges(), scan.rowsMax(), costLimit, context);
+    return EntrySource.of(
+        reader,
+        new Postings(reader, terms.index().entries(), search, within, costLimit),
+        scan.rowsMax());
   }
 
   private ScanCounter count(IndexScan scan) {
