@@ -47,6 +47,7 @@ public final class PostingMerge {
     List<LocalEntries.Page> read(List<KeyRange> ranges, int each);
   }
 
+  private final EntryLayout index;
   private final KeyRange within;
   private final double rowCost;
 
@@ -78,19 +79,28 @@ public final class PostingMerge {
   /// @param within the range of primary keys to search
   /// @param rowCost what it costs to fetch and recheck a row, relative to reading an entry
   public PostingMerge(EntryLayout index, Lookup.Terms search, KeyRange within, double rowCost) {
+    this.index = index;
     this.within = within;
     this.rowCost = rowCost;
     this.needed = search.needed();
     this.position = within.start();
     for (long term :
         Stream.concat(search.terms().stream(), Stream.of(Terms.MANY)).sorted().toList()) {
-      byte[] prefix = index.prefix().appendInt8(term, KeyOrder.ASC_NULLS_LAST).toBytes();
-      Cursor list = new Cursor(prefix, term == Terms.MANY);
-      list.rest =
-          new KeyRange(
-              bound(prefix, within.start()), bound(prefix, within.toBefore()), within.part());
+      Cursor list = new Cursor(prefixOf(term), term == Terms.MANY);
+      list.rest = listOf(term);
       lists.add(list);
     }
+  }
+
+  private byte[] prefixOf(long term) {
+    return index.prefix().appendInt8(term, KeyOrder.ASC_NULLS_LAST).toBytes();
+  }
+
+  /// Returns the part of a term's list that belongs to the searched rows.
+  KeyRange listOf(long term) {
+    byte[] prefix = prefixOf(term);
+    return new KeyRange(
+        bound(prefix, within.start()), bound(prefix, within.toBefore()), within.part());
   }
 
   /// Translates a primary key bound to the corresponding position in a term's list.
@@ -108,7 +118,7 @@ public final class PostingMerge {
 
   /// Returns the primary key of an entry's row. The two keys differ only in their prefix and in the
   /// shard key offset in the trailer.
-  private byte[] row(byte[] entry) {
+  byte[] row(byte[] entry) {
     int prefix = StoredKey.SQL_PREFIX_BYTES;
     ByteBuffer key = ByteBuffer.allocate(entry.length - TERM_END + prefix);
     key.put(within.start(), 0, prefix).put(entry, TERM_END, entry.length - TERM_END);

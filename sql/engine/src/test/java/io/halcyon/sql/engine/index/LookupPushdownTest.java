@@ -21,6 +21,7 @@ class LookupPushdownTest {
 
   @BeforeAll
   static void fill() {
+    sql.storage.rangesPage = 1_024;
     sql.run(
         """
         create table t (id int primary key, k int, n int, tags int[], name text, big text);
@@ -81,7 +82,7 @@ class LookupPushdownTest {
           """)
   void fewerRowsAreReadForTheSameAnswer(String query, int readMax) {
     InMemoryStorage.Counts counts = compare(sql, query);
-    assertThat(counts.lookups).isPositive();
+    assertThat(counts.lookups).isBetween(1L, 4L);
     assertThat(counts.rowsRead).isLessThanOrEqualTo(readMax);
   }
 
@@ -168,6 +169,28 @@ class LookupPushdownTest {
     assertThat(sql.run("select id from t where tags @> '{0,2,19}'")).hasSize(84);
     sql.run("rollback");
     assertThat(sql.storage.rowsRead.get() - before).isLessThan(1_300);
+  }
+
+  @Test
+  void ofListsWithTheSameRowsOneIsRead() {
+    // Eight trigrams of 1,667 rows each.
+    InMemoryStorage.Counts counts =
+        compare(sql, "select count(*) from t where name like '%green lamp%'");
+    assertThat(counts.rowsEvaluated).isBetween(1L, 8_000L);
+  }
+
+  @Test
+  void aListThatMattersOnlyLaterIsTakenUpAgain() {
+    SessionRunner own = new SessionRunner();
+    own.run(
+        """
+        create table w (id int primary key, tags int[]);
+        insert into w select g, case when g <= 300 then '{1,2,3}' when g % 2 = 0 then '{1}'
+          else '{2,3}' end::int[] from generate_series(1, 6000) g;
+        create index on w using gin (tags)
+        """);
+    InMemoryStorage.Counts counts = compare(own, "select count(*) from w where tags @> '{1,2,3}'");
+    assertThat(counts.rowsEvaluated).isBetween(1L, 8_000L);
   }
 
   @Test

@@ -14,15 +14,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Lookups on real shards. A transaction that may write reads through the router, so it gives the
 /// answers to compare with. The tables `near`, which is colocated, and `far` have the same rows.
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ShardLookupIT {
-  private static final Pattern TRAFFIC = Pattern.compile("Shard Requests: (\\d+).*Bytes: (\\d+)");
+  private static final Pattern TRAFFIC = Pattern.compile("Shard Requests: .*Bytes: (\\d+)");
 
   /// Queries whose answers no change of {@link #swap} alters.
   private static final List<String> INVARIANTS =
@@ -68,40 +72,37 @@ class ShardLookupIT {
     return answers;
   }
 
-  private static Matcher traffic(Connection connection, String query) throws SQLException {
+  private static long bytesSent(Connection connection, String query) throws SQLException {
     Matcher traffic =
         TRAFFIC.matcher(String.join("\n", Jdbc.rows(connection, "explain analyze " + query)));
     assertThat(traffic.find()).isTrue();
-    return traffic;
+    return Long.parseLong(traffic.group(1));
   }
 
+  /// Runs before automatic statistics make scans of these small tables cheaper than their indexes.
+  @Order(1)
   @ParameterizedTest
-  @CsvSource(
-      delimiter = ';',
-      quoteCharacter = '`',
-      textBlock =
-          """
-          select count(*), sum(n) from near where tags @> '{1,2}'; 4
-          select count(*), sum(n) from far where tags @> '{1,2}'; 8
-          select id from far where tags && '{3,4}' order by n desc limit 3; 8
-          select id from near where tags @> '{1}' and n % 100 = 1 order by id limit 40; 5
-          select sum(n) from near where k between 0 and 9999 and id + n <> 6000; 8
-          select n from near order by id offset 5900 limit 2; 5
-          select n from near where k between 0 and 9999 order by k desc offset 5900 limit 2; 6
-          """)
-  void shardsSendLessForTheSameAnswer(String query, int requestsMax) throws SQLException {
+  @ValueSource(
+      strings = {
+        "select count(*), sum(n) from near where tags @> '{1,2}'",
+        "select count(*), sum(n) from far where tags @> '{1,2}'",
+        "select id from far where tags && '{3,4}' order by n desc limit 3",
+        "select id from near where tags @> '{1}' and n % 100 = 1 order by id limit 40",
+        "select sum(n) from near where k between 0 and 9999 and id + n <> 6000",
+        "select n from near order by id offset 5900 limit 2",
+        "select n from near where k between 0 and 9999 order by k desc offset 5900 limit 2"
+      })
+  void shardsSendLessForTheSameAnswer(String query) throws SQLException {
     try (Connection connection = Jdbc.connect(cluster)) {
       Jdbc.run(connection, "begin");
       List<String> expected = Jdbc.rows(connection, query);
-      Matcher atRouter = traffic(connection, query);
+      long atRouter = bytesSent(connection, query);
       Jdbc.run(connection, "rollback", "begin read only");
-      Matcher atShards = traffic(connection, query);
+      long atShards = bytesSent(connection, query);
       Jdbc.run(connection, "rollback");
-      System.out.println("COUNTS " + atRouter.group() + " -> " + atShards.group() + " " + query);
 
       assertThat(Jdbc.rows(connection, query)).isEqualTo(expected);
-      assertThat(Integer.parseInt(atShards.group(1))).isLessThanOrEqualTo(requestsMax + 100);
-      assertThat(Long.parseLong(atShards.group(2))).isLessThan(Long.parseLong(atRouter.group(2)));
+      assertThat(atShards).isLessThan(atRouter / 2);
     }
   }
 
