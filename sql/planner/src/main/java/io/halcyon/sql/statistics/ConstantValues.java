@@ -1,8 +1,8 @@
 package io.halcyon.sql.statistics;
 
 import io.halcyon.sql.bound.BoundExpression;
-import io.halcyon.sql.bound.BoundExpression.Call;
 import io.halcyon.sql.bound.BoundExpression.Constant;
+import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.catalog.ColumnStatistics;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
@@ -14,12 +14,20 @@ import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Vector;
+import io.halcyon.sql.value.VectorBuilder;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.OptionalDouble;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Evaluates the constant operands of predicates, to compare them with statistics. Stateless.
-
-final class ConstantValues {
+/// Evaluates the constant operands of predicates, to compare them with statistics or with the
+/// predicates of indexes. Stateless.
+public final class ConstantValues {
   private static final EvaluationContext CONTEXT =
       new EvaluationContext(
           SessionContext.FOR_TEXTS,
@@ -31,6 +39,17 @@ final class ConstantValues {
           ExpressionMemory.UNLIMITED);
 
   private ConstantValues() {}
+
+  /// Returns an expression with values in place of the parts that are the same in every session.
+  public static BoundExpression folded(BoundExpression expression) {
+    if (expression instanceof BoundExpression.Leaf) {
+      return expression;
+    }
+    Object value = value(expression);
+    return value == null
+        ? BoundTrees.replaceChildren(expression, ConstantValues::folded)
+        : new Constant(expression.at(), expression.type(), expression.modifier(), value);
+  }
 
   /// Returns an operand's value, converted approximately to the column's type, or null if it is not
   /// known.
@@ -66,18 +85,32 @@ final class ConstantValues {
         : (Object) value;
   }
 
-  /// Returns whether a binary predicate is true with a value as its first operand.
-  static boolean matches(Call call, Object first) {
-    Constant operand = new Constant(call.at(), call.arguments().getFirst().type(), -1, first);
-    return Boolean.TRUE.equals(
-        value(
-            new Call(
-                call.at(),
-                call.function(),
-                call.type(),
-                -1,
-                List.of(operand, call.arguments().getLast()),
-                false)));
+  /// Returns the selectivity of a predicate that depends only on one column, by trying it on the
+  /// values in the statistics; empty if there are none, or if it fails.
+  static OptionalDouble matching(ColumnStatistics column, BoundExpression predicate) {
+    List<Object> values = new ArrayList<>(column.mostCommon());
+    values.addAll(column.histogram());
+    if (values.isEmpty()) {
+      return OptionalDouble.empty();
+    }
+    VectorBuilder sample = new VectorBuilder(column.type().physicalType(), values.size());
+    values.forEach(sample::add);
+    Vector results;
+    try {
+      results =
+          CompiledExpression.folded(BoundTrees.remap(predicate, _ -> 0), 1, CONTEXT)
+              .evaluate(new Batch(values.size(), List.of(sample.build())), CONTEXT);
+    } catch (SqlError _) {
+      // Execution raises the error if it evaluates the predicate for such a value.
+      return OptionalDouble.empty();
+    }
+    Set<Object> matches = Collections.newSetFromMap(new IdentityHashMap<>());
+    for (int i = 0; i < values.size(); i++) {
+      if (Boolean.TRUE.equals(results.get(i))) {
+        matches.add(values.get(i));
+      }
+    }
+    return OptionalDouble.of(column.matching(matches::contains));
   }
 
   private static @Nullable Object value(BoundExpression operand) {

@@ -10,8 +10,10 @@ import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Comparison;
 import io.halcyon.sql.bound.KeyTuples;
 import io.halcyon.sql.catalog.ColumnStatistics;
+import io.halcyon.sql.evaluate.Folding;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.function.Operators;
+import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.LabelPath;
 import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
@@ -19,6 +21,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +44,14 @@ public record Selectivity(
 
   /// The elements of a longer list count as average values.
   private static final int LISTED_MAX = 32;
+
+  private static final Set<String> PATTERNS = Set.of("~~", "~~*", "!~~", "!~~*");
+  private static final Set<String> SEARCHES = Set.of("@>", "?", "?|", "?&");
+
+  private static final Set<String> FIELDS = Set.of("->", "->>", "#>", "#>>");
+
+  /// The functions whose results have about as many distinct values as their argument.
+  private static final Set<String> CASE_MAPPINGS = Set.of("lower", "upper");
 
   /// Supplies selectivities for comparisons with parameters.
   public interface Assumed {
@@ -71,15 +83,24 @@ public record Selectivity(
   public double ofConditions(List<BoundExpression> predicates) {
     List<Comparison> comparisons = new ArrayList<>();
     List<BoundExpression> others = new ArrayList<>();
+    double selectivity = 1;
     for (BoundExpression predicate : predicates) {
       Comparison comparison = Comparison.of(predicate);
-      if (comparison == null) {
+      OptionalDouble ofField =
+          comparison != null
+                  && comparison.kind() == Comparison.Kind.EQUAL
+                  && comparison.subject() instanceof Call
+              ? sampled(predicate)
+              : OptionalDouble.empty();
+      if (ofField.isPresent()) {
+        selectivity *= ofField.getAsDouble();
+      } else if (comparison == null) {
         others.add(predicate);
       } else {
         comparisons.add(comparison);
       }
     }
-    double selectivity = of(comparisons);
+    selectivity *= of(comparisons);
     for (BoundExpression other : others) {
       selectivity *= ofOther(other, comparisons);
     }
@@ -109,11 +130,10 @@ public record Selectivity(
   }
 
   private double ofCall(Call call, List<Comparison> beside) {
-    Operator operator = Operators.ofFunction(call.function().id());
     BoundExpression subject = Comparison.subject(call.arguments().getFirst());
     BoundExpression operand = call.arguments().getLast();
     ColumnStatistics column = column(subject);
-    return switch (operator == null ? "" : operator.symbol()) {
+    return switch (symbol(call)) {
       case "<>" -> 1 - (column == null ? 0 : column.nullFraction()) - equal(operand, column);
       case "~", "^@" ->
           Lists.any(beside, each -> isRange(each) && each.subject().equals(subject)) ? 1 : UNKNOWN;
@@ -122,12 +142,48 @@ public record Selectivity(
         if (Lists.any(beside, each -> isRange(each) && each.subject().equals(subject))) {
           yield 1;
         }
-        yield column != null && column.type().category() == 'S' && operand instanceof Constant
-            ? column.matching(value -> ConstantValues.matches(call, value))
-            : UNKNOWN;
+        yield sampled(call).orElse(UNKNOWN);
       }
-      default -> UNKNOWN;
+      default -> sampled(call).orElse(UNKNOWN);
     };
+  }
+
+  /// Returns the selectivity of a pattern, or of a test of a `jsonb` column or of a field of it,
+  /// among the values in the column's statistics. It is empty for another predicate, or without
+  /// statistics.
+  public OptionalDouble sampled(BoundExpression predicate) {
+    if (!(predicate instanceof Call call) || call.arguments().size() != 2) {
+      return OptionalDouble.empty();
+    }
+    String symbol = symbol(call);
+    BoundExpression subject = Comparison.subject(call.arguments().getFirst());
+    BoundExpression whole = withoutFields(subject);
+    ColumnStatistics column = column(whole);
+    boolean suits =
+        column != null
+            && (column.type().equals(Types.JSONB)
+                ? SEARCHES.contains(symbol)
+                    || (subject instanceof Call
+                        && (PATTERNS.contains(symbol) || Operators.compares(call.function())))
+                : column.type().category() == 'S' && PATTERNS.contains(symbol));
+    return column != null && suits && Folding.isImmutable(call.arguments().getLast(), false)
+        ? ConstantValues.matching(column, call)
+        : OptionalDouble.empty();
+  }
+
+  /// Returns the symbol of a built-in operator; empty for another call.
+  private static String symbol(Call call) {
+    Operator operator = Operators.ofFunction(call.function().id());
+    return operator == null ? "" : operator.symbol();
+  }
+
+  /// Returns the document from which an expression takes a field with a constant name.
+  private static BoundExpression withoutFields(BoundExpression value) {
+    return value instanceof Call call
+            && FIELDS.contains(symbol(call))
+            && Folding.isImmutable(call.arguments().getLast(), false)
+        ? withoutFields(call.arguments().getFirst())
+        : value;
   }
 
   /// Returns the selectivity of a conjunction of comparisons.
@@ -236,6 +292,17 @@ public record Selectivity(
 
   private double of(Comparison comparison) {
     ColumnStatistics column = column(comparison.subject());
+    ColumnStatistics original =
+        comparison.subject() instanceof Call call
+                && CASE_MAPPINGS.contains(call.function().implementation())
+            ? column(call.arguments().getFirst())
+            : null;
+    if (original != null
+        && (comparison.kind() == Comparison.Kind.EQUAL
+            || comparison.kind() == Comparison.Kind.IN)) {
+      int values = comparison.kind() == Comparison.Kind.IN ? length(comparison) : 1;
+      return Math.min(1, values * equal(null, original));
+    }
     return switch (comparison.kind()) {
       case EQUAL -> equal(comparison.value(), column);
       case IN -> Math.min(1, among(comparison, column));

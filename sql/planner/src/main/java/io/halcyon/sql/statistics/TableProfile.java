@@ -4,11 +4,15 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.ColumnStatistics;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.PartitionKey;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableStatistics;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +45,18 @@ public record TableProfile(
     }
     ColumnDescriptor column = table.columns().get(ordinal);
     ColumnStatistics found = statistics.columns().get(column.id());
-    return found != null && found.type().equals(column.sqlType()) ? found : null;
+    SqlType type = column.sqlType();
+    if (found != null && type.kind() == SqlType.Kind.ENUM && found.type().equals(Types.FLOAT8)) {
+      // They are stored for the sort positions, which are also the enum's values.
+      return new ColumnStatistics(
+          type,
+          found.nullFraction(),
+          found.distinct(),
+          found.mostCommon(),
+          found.frequencies(),
+          found.histogram());
+    }
+    return found != null && found.type().equals(type) ? found : null;
   }
 
   public List<Integer> primaryKey() {
@@ -50,10 +65,19 @@ public record TableProfile(
 
   /// Returns whether some columns include a unique key.
   public boolean isUnique(Set<Integer> ordinals) {
+    return includesKey(ordinals, IndexDescriptor::unique);
+  }
+
+  /// Returns whether some columns include a unique key whose check cannot be deferred.
+  public boolean isAlwaysUnique(Set<Integer> ordinals) {
+    return includesKey(ordinals, IndexDescriptor::alwaysUnique);
+  }
+
+  private boolean includesKey(Set<Integer> ordinals, Predicate<IndexDescriptor> unique) {
     return Lists.any(
         table.indexes(),
         index ->
-            index.unique()
+            unique.test(index)
                 && index.isPublic()
                 && index.predicate() == null
                 && !Lists.any(

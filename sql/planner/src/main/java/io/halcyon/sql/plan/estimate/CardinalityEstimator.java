@@ -16,7 +16,9 @@ import io.halcyon.sql.bound.BoundQuery.Join;
 import io.halcyon.sql.bound.BoundQuery.Project;
 import io.halcyon.sql.bound.Comparison;
 import io.halcyon.sql.bound.KeyTuples;
+import io.halcyon.sql.bound.OuterReferences;
 import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.evaluate.Folding;
 import io.halcyon.sql.plan.logical.Comparisons;
 import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.logical.JoinGraph;
@@ -26,7 +28,9 @@ import io.halcyon.sql.plan.logical.LogicalPlans;
 import io.halcyon.sql.plan.logical.PlanningContext;
 import io.halcyon.sql.statistics.Selectivity;
 import io.halcyon.sql.statistics.TableProfile;
+import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.SqlArray;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -34,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Estimates the row counts of logical plans. One instance per plan.
 
@@ -42,6 +47,8 @@ public final class CardinalityEstimator {
   public static final int ARRAY_LENGTH = 10;
 
   private static final double UNKNOWN_ROWS = 1_000;
+
+  private static final double DAYS_PER_MONTH = 30;
 
   /// The assumed row count of one iteration of a recursive query, and of a batch of outer rows.
   public static final int WORK_TABLE_ROWS = 100;
@@ -163,16 +170,34 @@ public final class CardinalityEstimator {
               : ARRAY_LENGTH;
       case "generate_series" ->
           arguments.size() == 2
-              ? context.rowsOf(
-                  arguments,
-                  values ->
-                      values.getFirst() instanceof Number from
-                              && values.getLast() instanceof Number to
-                          ? to.doubleValue() - from.doubleValue() + 1
-                          : UNKNOWN_ROWS)
+                  || arguments.stream().allMatch(each -> Folding.isImmutable(each, false))
+              ? context.rowsOf(arguments, CardinalityEstimator::seriesRows)
               : UNKNOWN_ROWS;
-      default -> call.function().returnsSet() ? UNKNOWN_ROWS : 1;
+      default -> {
+        if (!call.function().returnsSet()) {
+          yield 1;
+        }
+        // The parts of a value that is stored in a row are few.
+        boolean ofRow = !call.function().isOfUsers() && Lists.any(arguments, OuterReferences::in);
+        yield ofRow ? ARRAY_LENGTH : UNKNOWN_ROWS;
+      }
     };
+  }
+
+  private static double seriesRows(List<@Nullable Object> arguments) {
+    double step =
+        switch (arguments.size() == 2 ? (Object) 1 : arguments.getLast()) {
+          case Number number -> number.doubleValue();
+          case Interval interval ->
+              (interval.months() * DAYS_PER_MONTH + interval.days()) * Calendar.MICROS_PER_DAY
+                  + interval.micros();
+          case null, default -> 0;
+        };
+    return step != 0
+            && arguments.getFirst() instanceof Number from
+            && arguments.get(1) instanceof Number to
+        ? (to.doubleValue() - from.doubleValue()) / step + 1
+        : UNKNOWN_ROWS;
   }
 
   private Estimate scan(BoundQuery.Scan scan) {
