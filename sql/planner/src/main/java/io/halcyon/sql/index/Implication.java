@@ -4,16 +4,21 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.Call;
 import io.halcyon.sql.bound.BoundExpression.Constant;
+import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Comparison;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.function.Operators;
+import io.halcyon.sql.statistics.ConstantValues;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Order;
 import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Proves that a predicate is true for every row for which another is. It knows `AND`, `OR`, `NOT`,
@@ -74,6 +79,18 @@ public final class Implication {
     // satisfies.
     return !(known instanceof Any(var parts) && parts.isEmpty())
         && new Implication().implies(known, formula(wanted, false));
+  }
+
+  /// Returns whether a predicate of a scan implies one of an index. Their constants need not be
+  /// folded. The proof uses the value of no parameter, so it holds for every execution.
+  public static boolean follows(BoundExpression wanted, BoundExpression given) {
+    Set<Integer> ofWanted = new HashSet<>();
+    Set<Integer> ofGiven = new HashSet<>();
+    BoundTrees.addColumns(wanted, ofWanted);
+    BoundTrees.addColumns(given, ofGiven);
+    return !Collections.disjoint(ofWanted, ofGiven)
+        && (Comparison.meaning(given).equals(Comparison.meaning(wanted))
+            || holds(ConstantValues.folded(given), ConstantValues.folded(wanted)));
   }
 
   private static Formula formula(BoundExpression predicate, boolean negated) {
@@ -177,8 +194,13 @@ public final class Implication {
       case All(var parts) -> Lists.any(parts, each -> implies(each, wanted));
       case Ordered(var left, _, var right) when wanted instanceof NotNull(var operand) ->
           isNullWith(left, operand) || isNullWith(right, operand);
-      case Opaque(_, _, var predicate) when wanted instanceof NotNull(var operand) ->
-          isNullWith(predicate, operand);
+      case Opaque(_, boolean negated, var predicate) when wanted instanceof NotNull(var operand) ->
+          isNullWith(predicate, operand)
+              // Only an empty array decides without a comparison.
+              || (predicate instanceof BoundExpression.QuantifiedArray list
+                  && list.all() == negated
+                  && list.function().strict()
+                  && isNullWith(list.left(), operand));
       case NotNull(var known) when wanted instanceof NotNull(var operand) ->
           isNullWith(known, operand);
       case Ordered one when wanted instanceof Ordered other ->

@@ -11,11 +11,9 @@ import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.value.VectorDistance;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -64,14 +62,18 @@ public record IndexLayout(
   /// Returns whether the index contains all rows that satisfy the predicates. Only a partial index
   /// may lack some.
   public boolean containsAllRows(List<BoundExpression> conditions) {
-    if (predicate == null) {
-      return true;
-    }
-    Set<Object> known = new HashSet<>();
-    conditions.forEach(condition -> known.add(Comparison.meaning(condition)));
-    List<BoundExpression> wanted =
-        predicate instanceof BoundExpression.And(_, var operands) ? operands : List.of(predicate);
-    return wanted.stream().map(Comparison::meaning).allMatch(known::contains);
+
+    return requirements().stream()
+        .allMatch(wanted -> Lists.any(conditions, given -> Implication.follows(wanted, given)));
+  }
+
+  /// Returns the conjuncts of a partial index's predicate; none for another index.
+  public List<BoundExpression> requirements() {
+    return switch (predicate) {
+      case null -> List.of();
+      case BoundExpression.And(_, var operands) -> operands;
+      default -> List.of(predicate);
+    };
   }
 
   /// Returns the distance by which a vector index orders rows.

@@ -1,25 +1,24 @@
 package io.halcyon.sql.plan.logical;
 
-import io.halcyon.sql.bound.Comparison;
+import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.index.IndexLayout;
 import io.halcyon.sql.index.IndexedTable;
+import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.List;
 
 /// The columns of a table on which a predicate's values can decide whether an index applies.
 ///
 /// @param ordered those of any index or of the partition key
 /// @param inverted those of inverted indexes
 /// @param partial those in the predicates of partial indexes
-/// @param partialConjuncts the {@linkplain Comparison#meaning meanings} of those predicates'
-///   conjuncts
+/// @param partialConjuncts the conjuncts of those predicates
 record IndexedColumns(
-    BitSet ordered, BitSet inverted, BitSet partial, Set<Object> partialConjuncts) {
+    BitSet ordered, BitSet inverted, BitSet partial, List<BoundExpression> partialConjuncts) {
   static IndexedColumns of(IndexedTable table) {
     IndexedColumns columns =
         new IndexedColumns(
-            Conjuncts.columns(table.partitionKey()), new BitSet(), new BitSet(), new HashSet<>());
+            Conjuncts.columns(table.partitionKey()), new BitSet(), new BitSet(), new ArrayList<>());
     for (IndexLayout index : table.indexes()) {
       BitSet keys = Conjuncts.columns(index.subjects());
       columns.ordered.or(keys);
@@ -28,8 +27,7 @@ record IndexedColumns(
       }
       if (index.predicate() != null) {
         columns.partial.or(Conjuncts.columns(index.predicate()));
-        Conjuncts.of(index.predicate())
-            .forEach(each -> columns.partialConjuncts.add(Comparison.meaning(each)));
+        columns.partialConjuncts.addAll(index.requirements());
       }
     }
     return columns;

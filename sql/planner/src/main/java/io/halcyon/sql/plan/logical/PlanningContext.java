@@ -21,6 +21,7 @@ import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.Folding;
 import io.halcyon.sql.evaluate.TotalityAnalyzer;
+import io.halcyon.sql.index.Implication;
 import io.halcyon.sql.index.IndexedTable;
 import io.halcyon.sql.statistics.Selectivity;
 import io.halcyon.sql.statistics.TableProfile;
@@ -312,16 +313,18 @@ public final class PlanningContext {
     return varies;
   }
 
-  /// Returns a function that yields a comparison with its value if that is part of the predicate of
-  /// a partial index, and else the comparison itself.
+  /// Returns a function that yields a comparison with its value if only that value proves a part of
+  /// the predicate of a partial index, and else the comparison itself.
   private static Function<Environment, BoundExpression> matchingPartialIndex(
-      BoundExpression predicate, BoundExpression operand, Set<Object> wanted) {
+      BoundExpression predicate, BoundExpression operand, List<BoundExpression> conjuncts) {
+    List<BoundExpression> wanted =
+        Lists.filter(conjuncts, each -> !Implication.follows(each, predicate));
     return now -> {
       Constant value = evaluate(operand, now);
       BoundExpression known =
           BoundTrees.replaceChildren(
               predicate, child -> value != null && child.equals(operand) ? value : child);
-      return wanted.contains(Comparison.meaning(known)) ? known : predicate;
+      return Lists.any(wanted, each -> Implication.follows(each, known)) ? known : predicate;
     };
   }
 
@@ -348,6 +351,18 @@ public final class PlanningContext {
                 && index.containsAllRows(predicates)
                 && Lists.map(index.subjects(), Comparison::subject)
                     .contains(Comparison.subject(value)));
+  }
+
+  /// Returns whether an expression is a part of any ordered index, even of one that lacks rows.
+  public boolean hasKeyPart(RelationDescriptor table, BoundExpression value) {
+    BoundExpression wanted = Comparison.subject(value);
+    return !table.kind().computed()
+        && Lists.any(
+            indexes(table).indexes(),
+            index ->
+                !index.index().inverted()
+                    && Lists.any(
+                        index.subjects(), each -> Comparison.subject(each).equals(wanted)));
   }
 
   private IndexedColumns indexedColumns(RelationDescriptor table) {
