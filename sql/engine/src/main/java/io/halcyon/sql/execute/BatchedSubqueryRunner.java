@@ -32,11 +32,13 @@ final class BatchedSubqueryRunner {
     @Nullable IntFunction<List<@Nullable Object[]>> rows(Batch outer, EvaluationContext context);
   }
 
-  BatchedSubqueryRunner(Executor executor, BatchedSubquery plan) {
+  /// @param outerRows the estimated number of outer rows; 0 if it is small or unknown
+  BatchedSubqueryRunner(Executor executor, BatchedSubquery plan, double outerRows) {
     this.memory = executor.spillableMemory();
     this.strategy =
         switch (plan) {
-          case BatchedSubquery.ByKeys keyed -> new KeyedSubqueryRunner(executor, keyed, memory);
+          case BatchedSubquery.ByKeys keyed ->
+              new KeyedSubqueryRunner(executor, keyed, outerRows, memory);
           case BatchedSubquery.ByJoin joined -> new JoinedSubqueryRunner(executor, joined, memory);
         };
   }

@@ -14,6 +14,7 @@ import io.halcyon.sql.plan.explain.ExecutionProfile;
 import io.halcyon.sql.plan.explain.OperatorProfile;
 import io.halcyon.sql.plan.optimizer.Optimizer;
 import io.halcyon.sql.plan.optimizer.PlanCache;
+import io.halcyon.sql.plan.physical.PhysicalOperator;
 import io.halcyon.sql.plan.physical.PhysicalPlan;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
@@ -206,6 +207,10 @@ public final class Executor implements EvaluationContext.Subqueries {
   BatchSource open(PhysicalPlan plan, EvaluationContext context) {
     if (opening == OPERATOR_DEPTH_MAX) {
       throw SqlError.tooDeep().withDetail("The plan has too many nested joins or subqueries.");
+    }
+    if (plan.operator() instanceof PhysicalOperator.Unary step
+        && step.input().rows() > Batch.ROWS) {
+      subplans(context).expectOuterRows(step);
     }
     opening++;
     try {

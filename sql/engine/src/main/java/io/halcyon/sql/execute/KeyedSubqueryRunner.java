@@ -31,18 +31,29 @@ final class KeyedSubqueryRunner implements BatchedSubqueryRunner.Strategy {
   /// of all keys.
   private static final int FEW_KEYS = 100;
 
+  /// An estimate of the outer rows is believed once this part of the break-even keys has arrived,
+  /// which bounds the loss if the consumer stops early.
+  private static final double PROOF = 0.125;
+
   private final Executor executor;
+  private final double expectedOuterRows;
   private final BatchedSubquery.ByKeys plan;
   private final List<SqlType> types;
   private final OperatorMemory memory;
   private final Map<GroupKey, List<@Nullable Object[]>> results = new HashMap<>();
   private @Nullable List<@Nullable Object[]> unmatched;
+  private long outerRows;
   private long keysRequested;
   // Whether the results for all keys are cached, so that a missing key has no rows.
   private boolean hasAllKeys;
   private boolean tooLarge;
 
-  KeyedSubqueryRunner(Executor executor, BatchedSubquery.ByKeys plan, OperatorMemory memory) {
+  KeyedSubqueryRunner(
+      Executor executor,
+      BatchedSubquery.ByKeys plan,
+      double expectedOuterRows,
+      OperatorMemory memory) {
+    this.expectedOuterRows = expectedOuterRows;
     this.executor = executor;
     this.plan = plan;
     this.types = Lists.map(plan.keys(), BoundExpression::type);
@@ -63,6 +74,7 @@ final class KeyedSubqueryRunner implements BatchedSubqueryRunner.Strategy {
         wanted.putIfAbsent(key, row);
       }
     }
+    outerRows += outer.size();
     if (!hasAllKeys && !read(wanted, outer, context)) {
       return null;
     }
@@ -102,7 +114,7 @@ final class KeyedSubqueryRunner implements BatchedSubqueryRunner.Strategy {
     }
     boolean few = keysRequested == 0 && missing.size() <= FEW_KEYS;
     keysRequested += missing.size();
-    if (!tooLarge && !few && keysRequested > plan.keysMax()) {
+    if (!tooLarge && !few && isCheaperForAllKeys()) {
       evictAll();
       hasAllKeys = readAndCache(plan.whole(), null, context);
       if (hasAllKeys) {
@@ -124,6 +136,11 @@ final class KeyedSubqueryRunner implements BatchedSubqueryRunner.Strategy {
             RuntimeValues.bind(plan.bindings(), List.of(requesting), context));
     missing.keySet().forEach(key -> results.putIfAbsent(key, List.of()));
     return fits;
+  }
+
+  private boolean isCheaperForAllKeys() {
+    double keysToCome = (expectedOuterRows - outerRows) * keysRequested / outerRows;
+    return keysRequested > (keysToCome > plan.keysMax() ? PROOF : 1) * plan.keysMax();
   }
 
   /// Runs a query and caches its rows by key.

@@ -1,15 +1,19 @@
 package io.halcyon.sql.execute;
 
 import io.halcyon.core.runtime.Maps;
+import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.Subquery;
 import io.halcyon.sql.bound.BoundExpression.Subquery.SubqueryKind;
 import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.OuterReferences;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.execute.join.LateralJoin;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.plan.physical.BatchedSubquery;
+import io.halcyon.sql.plan.physical.PhysicalOperator;
 import io.halcyon.sql.plan.physical.PhysicalPlan;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
@@ -38,6 +42,8 @@ final class Subplans {
 
   private final IdentityHashMap<BoundQuery, SubqueryMemoizer> memoizers = Maps.fewByIdentity();
 
+  private final IdentityHashMap<BoundQuery, Double> expectedOuterRows = Maps.fewByIdentity();
+
   /// All result rows of a subquery.
   ///
   /// @param bytes the memory reserved for the rows
@@ -54,6 +60,32 @@ final class Subplans {
   Subplans(Executor executor, Predicate<BoundQuery> recurring) {
     this.executor = executor;
     this.recurring = recurring;
+  }
+
+  /// Notes for how many rows an operator is estimated to evaluate its subqueries.
+  void expectOuterRows(PhysicalOperator.Unary step) {
+    double rows = step.input().rows();
+    switch (step) {
+      case PhysicalOperator.Project(_, var expressions, _, long wanted) ->
+          expect(expressions, Math.min(rows, (double) wanted));
+      case PhysicalOperator.Filter(_, var predicates, long wanted) ->
+          expect(predicates, Math.min(rows, (double) wanted));
+      case PhysicalOperator.LateralJoin(_, var join) -> expectedOuterRows.put(join.right(), rows);
+      default -> {}
+    }
+  }
+
+  private void expect(List<BoundExpression> expressions, double rows) {
+    for (BoundExpression each : expressions) {
+      if (each instanceof Subquery subquery) {
+        expectedOuterRows.put(subquery.query(), rows);
+      } else if (!(each instanceof BoundExpression.Conditional)) {
+        expect(BoundTrees.children(each), rows);
+      } else {
+        // Only the first operand is evaluated for all rows.
+        expect(BoundTrees.children(each).subList(0, 1), rows);
+      }
+    }
   }
 
   /// Returns a function from an outer row's position to the subquery's result rows.
@@ -87,7 +119,8 @@ final class Subplans {
             executor.open(
                 executor.optimizer().subquery(query, false, context),
                 context.within(outer.row(row)))
-        : row -> BatchSource.lazily(() -> Batches.of(rows.apply(row), query.columns()));
+        : (LateralJoin.Prefetched)
+            row -> BatchSource.lazily(() -> Batches.of(rows.apply(row), query.columns()));
   }
 
   /// Runs a query for all rows of a batch at once; returns null if that is not possible.
@@ -97,7 +130,11 @@ final class Subplans {
     return plan == null
         ? null
         : batched
-            .computeIfAbsent(query, _ -> new BatchedSubqueryRunner(executor, plan))
+            .computeIfAbsent(
+                query,
+                _ ->
+                    new BatchedSubqueryRunner(
+                        executor, plan, expectedOuterRows.getOrDefault(query, 0.0)))
             .rows(outer, context);
   }
 

@@ -1,5 +1,6 @@
 package io.halcyon.sql.execute.join;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.Join.Kind;
 import io.halcyon.sql.bound.DeterminismAnalyzer;
@@ -8,6 +9,7 @@ import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.plan.logical.Conjuncts;
+import io.halcyon.sql.plan.logical.Fallibility;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
 import io.halcyon.sql.value.Vector;
@@ -19,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Joins each left row with the rows of a correlated query. The output of several left rows is
 /// coalesced, because each batch may cost a downstream operator a round trip. The join reads ahead
-/// about as many rows as have been consumed, and none if the query has side effects. Owned by one
-/// thread.
+/// about as many rows as have been consumed or prefetched, and none if the query has side effects.
+/// Owned by one thread.
 public final class LateralJoin implements BatchSource {
   private static final long GATHERED_BYTES_MAX = 256 << 10;
 
@@ -39,6 +41,9 @@ public final class LateralJoin implements BatchSource {
   private @Nullable BatchSource rightRows;
   private boolean found;
 
+  /// Opens the query's rows for a position in a left batch, for all of which they are in memory.
+  public interface Prefetched extends IntFunction<BatchSource> {}
+
   /// @param right maps a left batch to a function that opens the query for a row position
   public LateralJoin(
       BatchSource left,
@@ -50,7 +55,7 @@ public final class LateralJoin implements BatchSource {
     this.join = join;
     this.condition =
         Conjunction.folded(Conjuncts.of(join.condition()), join.columns().size(), context);
-    this.gatheredMax = DeterminismAnalyzer.isDeterministic(join) ? Batch.ROWS : 1;
+    this.gatheredMax = DeterminismAnalyzer.hasEffects(join) ? 1 : Batch.ROWS;
     this.context = context;
   }
 
@@ -66,6 +71,10 @@ public final class LateralJoin implements BatchSource {
           return null;
         }
         ofRows = right.apply(next);
+        if (ofRows instanceof Prefetched
+            && !Lists.any(Conjuncts.of(join.condition()), Fallibility::canFail)) {
+          gathered = Math.clamp(next.size(), gathered, gatheredMax);
+        }
         continue;
       }
       List<Batch> some = some(current);

@@ -107,6 +107,10 @@ public final class DecorrelateByJoin {
     if (inlinesValues && InlineLateralValues.joinsOuterValues(node) && !isOrdered(node)) {
       return lateralJoin(node);
     }
+    // A limit applies to each outer row, which only a subquery by keys can do for a batch.
+    if (node instanceof BoundQuery.Limit && DecorrelateByKeys.of(node, false) != null) {
+      return lateralJoin(node);
+    }
     List<BoundQuery> inputs = LogicalPlans.inputs(node);
     BoundQuery input = inputs.isEmpty() ? null : join(inputs.getFirst());
     if (input == null) {
@@ -124,9 +128,8 @@ public final class DecorrelateByJoin {
               width);
       case Group group -> group(group, input, width);
       case Join join
-          when !join.lateral()
-              && (join.kind() == Kind.INNER || join.kind() == Kind.LEFT)
-              && OuterReferences.columns(join.right()).isEmpty() ->
+          when (join.kind() == Kind.INNER || join.kind() == Kind.LEFT)
+              && !OuterReferences.at(join.right(), join.lateral() ? 2 : 1) ->
           joinRight(join, input, width);
       default -> null;
     };
@@ -173,7 +176,7 @@ public final class DecorrelateByJoin {
             left,
             join.right(),
             on == null ? null : inline(BoundTrees.remap(on, place), width),
-            false);
+            join.lateral());
     return withDomain(
         joined,
         LogicalPlans.select(joined, IntStream.range(0, join.columns().size()).map(place))
