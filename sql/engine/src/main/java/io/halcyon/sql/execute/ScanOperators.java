@@ -20,6 +20,7 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.execute.operator.AdaptiveTopNScan;
 import io.halcyon.sql.execute.operator.BatchSources;
+import io.halcyon.sql.execute.operator.FirstPeerGroups;
 import io.halcyon.sql.execute.operator.LossyOrder;
 import io.halcyon.sql.execute.operator.SortSource;
 import io.halcyon.sql.plan.explain.OperatorProfile;
@@ -47,6 +48,9 @@ record ScanOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
           .withHint("Use the REFRESH MATERIALIZED VIEW command.");
     }
     PhysicalOperator.Scan fallback = scan.fallback();
+    if (fallback != null && scan.topN() != null) {
+      return presorted(scan, scan.topN(), fallback);
+    }
     if (fallback != null) {
       return scan.lossyOrder().isEmpty()
               || PhysicalOperator.Scan.readsNoRowLate(table, scan.lossyOrder())
@@ -114,6 +118,26 @@ record ScanOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
         () -> {
           executor.report(plan, OperatorProfile::fellBack);
           return sorted(open(fallback, null), topN.keys(), topN.count());
+        });
+  }
+
+  /// Opens a scan in the order of a top-N's leading keys. It may fall back until its last row,
+  /// since any number of rows may be peers.
+  private BatchSource presorted(
+      PhysicalOperator.Scan ordered, TopN leading, PhysicalOperator.Scan fallback) {
+    return AdaptiveTopNScan.open(
+        Integer.MAX_VALUE,
+        () -> costOf(fallback),
+        shouldContinue ->
+            new FirstPeerGroups(
+                openWhile(ordered, shouldContinue),
+                leading.keys(),
+                plan.columns().size(),
+                rows -> rows >= leading.count(),
+                context),
+        () -> {
+          executor.report(plan, OperatorProfile::fellBack);
+          return open(fallback, null);
         });
   }
 

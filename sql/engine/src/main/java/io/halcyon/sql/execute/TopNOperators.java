@@ -2,6 +2,7 @@ package io.halcyon.sql.execute;
 
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.operator.BatchSources;
+import io.halcyon.sql.execute.operator.FirstPeerGroups;
 import io.halcyon.sql.plan.physical.PhysicalOperator;
 import io.halcyon.sql.plan.physical.PhysicalPlan;
 import io.halcyon.sql.value.Batch;
@@ -32,6 +33,14 @@ record TopNOperators(Executor executor, EvaluationContext context) {
     JoinedRows joined =
         (JoinedRows) Objects.requireNonNull(context.runtimeValues().get(driver.slot()));
     BatchSource rows = executor.open(driver.input(), context);
+    if (!driver.presorted().isEmpty()) {
+      return new FirstPeerGroups(
+          rows,
+          driver.presorted(),
+          driver.input().columns().size(),
+          _ -> joined.count >= driver.count(),
+          context);
+    }
     return new BatchSource() {
       @Override
       public @Nullable Batch next() {

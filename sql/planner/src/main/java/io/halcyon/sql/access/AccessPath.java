@@ -14,7 +14,8 @@ import java.util.List;
 ///   ranges
 /// @param guessed whether the costs use default selectivities, because statistics or values are
 ///   missing
-/// @param ordering the order of the rows, by columns of the relation; empty if they are unordered
+/// @param ordering the order of the rows, by expressions over the relation; empty if they are
+///   unordered
 /// @param orderedPerValue whether the order holds only within each of several combinations of
 ///   values that the predicates list
 /// @param oneShard whether only one shard is read

@@ -9,8 +9,8 @@ import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.EntryLayout.KeyPart;
+import io.halcyon.sql.encoding.LossyKeys;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.index.DisjunctionMatch;
 import io.halcyon.sql.index.IndexLayout;
@@ -155,10 +155,16 @@ public final class AccessPathEnumerator {
       TermScan scan = TermScan.of(index, access.conditions());
       if (scan != null && isUsable(table, index, access)) {
         IndexMatch keys = table.primary().match(comparisons);
-        double read = Math.max(1, estimateEntries(keys, selectivity) * TermScan.SELECTIVITY);
+        double found =
+            scan.conditions().stream()
+                .mapToDouble(
+                    each -> selectivity.sampled(each.condition()).orElse(TermScan.SELECTIVITY))
+                .min()
+                .orElseThrow();
+        double read = Math.max(1, estimateEntries(keys, selectivity) * found);
         matching = Math.min(matching, read);
         PathEstimate estimate = new PathEstimate(read, Math.max(1, matching), false, true);
-        paths.add(invertedScan(scan, keys, estimate, access));
+        paths.add(invertedScan(scan, table.primary(), keys, estimate, access));
       }
     }
     for (IndexLayout index : table.indexes()) {
@@ -168,6 +174,11 @@ public final class AccessPathEnumerator {
       IndexMatch match = index.match(comparisons);
       boolean covering = index.entries().covers(needed);
       double read = estimateEntries(match, selectivity);
+      if (index.predicate() != null) {
+        // The index has at least the matching rows, however its predicate and its bounds correlate.
+        read =
+            Math.clamp(matching, Math.min(read, partialEntries(index, match, selectivity)), read);
+      }
       double rows = Math.min(read, Math.max(1, matching));
       boolean guessed = !match.isUnique() && Lists.any(match.bounds(), selectivity::guesses);
       PathEstimate estimate = new PathEstimate(read, rows, covering, guessed);
@@ -274,7 +285,7 @@ public final class AccessPathEnumerator {
     boolean orderedPerValue =
         several || Lists.any(match.equal(), c -> c.kind() == Comparison.Kind.IN);
     for (boolean reverse : new boolean[] {false, true}) {
-      List<SortKey> ordering = ordering(index.entries(), access.relation(), reverse);
+      List<SortKey> ordering = ordering(index, access.relation(), reverse);
       if (!reverse || !ordering.isEmpty()) {
         // A reverse scan costs slightly more, so that it is chosen only when needed.
         paths.add(
@@ -298,7 +309,11 @@ public final class AccessPathEnumerator {
 
   /// @param keys the bounds on the primary key
   private static AccessPath invertedScan(
-      TermScan scan, IndexMatch keys, PathEstimate estimate, TableAccess access) {
+      TermScan scan,
+      IndexLayout primary,
+      IndexMatch keys,
+      PathEstimate estimate,
+      TableAccess access) {
     // The posting lists are read first, and then the rows.
     double cost =
         2 * AccessCosts.START
@@ -312,7 +327,7 @@ public final class AccessPathEnumerator {
         cost,
         cost,
         true,
-        ordering(keys.layout(), access.relation(), false),
+        ordering(primary, access.relation(), false),
         false,
         keys.isSingleShard(),
         false,
@@ -329,12 +344,47 @@ public final class AccessPathEnumerator {
     return Math.max(1, all * selectivity.of(match.bounds()));
   }
 
+  /// Returns the estimated number of entries to read from a partial index.
+  private static double partialEntries(
+      IndexLayout index, IndexMatch match, Selectivity selectivity) {
+    List<Comparison> known = new ArrayList<>(match.bounds());
+    List<BoundExpression> others = new ArrayList<>();
+    for (BoundExpression requirement : index.requirements()) {
+      Comparison comparison = Comparison.of(requirement);
+      if (comparison == null || selectivity.guesses(comparison)) {
+        others.add(requirement);
+      } else {
+        known.add(comparison);
+      }
+    }
+    // A default is no reason to expect a small index.
+    double ofOthers =
+        Lists.any(others, each -> Comparison.of(each) != null)
+            ? Selectivity.UNKNOWN
+            : selectivity.ofConditions(others);
+    return Math.max(1, selectivity.rows() * selectivity.of(known) * ofOthers);
+  }
+
   private static List<SortKey> ordering(
-      EntryLayout entries, RelationDescriptor relation, boolean reverse) {
+      IndexLayout index, RelationDescriptor relation, boolean reverse) {
     List<SortKey> ordering = new ArrayList<>();
-    for (KeyPart part : entries.order()) {
-      if (part.ordinal() < 0 || part.type().hasOutdatedKeys()) {
+    for (KeyPart part : index.entries().order()) {
+      if (part.type().hasOutdatedKeys()) {
         break;
+      }
+      if (part.ordinal() < 0) {
+        BoundExpression computed = index.expressions().get(part.expression());
+        // A relabelled column would pass for the column, whose order may differ.
+        if (LossyKeys.isLossy(part.type())
+            || Comparison.subject(computed) instanceof BoundExpression.Column) {
+          break;
+        }
+        ordering.add(
+            new SortKey(
+                BoundExpression.Relabel.collatingLike(part.type(), computed),
+                part.order().descending() != reverse,
+                part.order().nullsFirst() != reverse));
+        continue;
       }
       RelationDescriptor.Column column = relation.columns().get(part.ordinal());
       ordering.add(

@@ -129,10 +129,10 @@ public final class PlanDescriber {
       case PhysicalOperator.MergeJoin join ->
           condition(
               node(join.kind().named("Merge Join"), plan), "Merge Cond", join, join.condition());
-      case PhysicalOperator.LateralJoin(_, var join) ->
+      case PhysicalOperator.LateralJoin(var left, var join) ->
           node(JoinKind.of(join.kind()).named("Nested Loop"), plan)
               .with("Join Filter", texts(Conjuncts.of(join.condition()), ColumnLabels.of(plan)))
-              .over(subquery(join.right(), false));
+              .over(subquery(join.right(), false, left.rows()));
     };
   }
 
@@ -274,21 +274,25 @@ public final class PlanDescriber {
         nodes.add(
             PlanNode.heading(
                 "SubPlan " + subPlans,
-                subquery(subquery.query(), subquery.kind() == SubqueryKind.EXISTS)));
+                subquery(subquery.query(), subquery.kind() == SubqueryKind.EXISTS, Batch.ROWS)));
       }
       nodes.addAll(subPlans(BoundTrees.children(expression)));
     }
     return nodes;
   }
 
-  private List<PlanNode> subquery(BoundQuery query, boolean exists) {
+  /// @param outerRows decides which alternative is shown if none has run
+  private List<PlanNode> subquery(BoundQuery query, boolean exists, double outerRows) {
     PhysicalPlan single = optimizer.subquery(query, exists, context);
     BatchedSubquery batched = optimizer.batched(query, exists, context);
     List<PhysicalPlan> alternatives =
         switch (batched) {
           case null -> List.of(single);
           case BatchedSubquery.ByKeys keyed -> List.of(keyed.restricted(), keyed.whole(), single);
-          case BatchedSubquery.ByJoin joined -> List.of(joined.plan(), single);
+          case BatchedSubquery.ByJoin joined ->
+              outerRows < joined.outerRowsMin() && !profile.hasRun(joined.plan())
+                  ? List.of(single)
+                  : List.of(joined.plan(), single);
         };
     List<PlanNode> nodes = new ArrayList<>(Lists.map(thoseRun(alternatives), this::describe));
     if (batched instanceof BatchedSubquery.ByKeys keyed) {

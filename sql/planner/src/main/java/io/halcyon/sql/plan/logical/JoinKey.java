@@ -58,10 +58,12 @@ public record JoinKey(
 
   /// Returns whether the right input can be restricted to an array of the left input's key values.
   public boolean canRestrict() {
-    return function != null
-        && !left.type().isArray()
-        && Types.arrayOf(left.type()) != null
-        && Comparisons.columnIndex(right) >= 0;
+    return canBeListed() && Comparisons.columnIndex(right) >= 0;
+  }
+
+  /// Returns whether there is a {@link #restriction}, whatever the right operand is.
+  public boolean canBeListed() {
+    return function != null && !left.type().isArray() && Types.arrayOf(left.type()) != null;
   }
 
   /// Returns whether the right operand is a `ctid`, which can be restricted in the same way.

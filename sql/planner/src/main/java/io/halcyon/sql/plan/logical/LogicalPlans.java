@@ -9,9 +9,14 @@ import io.halcyon.sql.bound.BoundQuery.Group;
 import io.halcyon.sql.bound.BoundQuery.Join;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.BoundQuery.Project;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.QueryParts;
+import io.halcyon.sql.bound.UserCalls;
+import io.halcyon.sql.error.Position;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -69,6 +74,18 @@ public final class LogicalPlans {
     return columns;
   }
 
+  /// Replaces the expressions that are not needed and have no side effects with NULL.
+  public static List<BoundExpression> pruned(List<BoundExpression> all, BitSet needed) {
+    List<BoundExpression> pruned = new ArrayList<>(all);
+    for (int i = needed.nextClearBit(0); i < all.size(); i = needed.nextClearBit(i + 1)) {
+      BoundExpression unused = all.get(i);
+      if (DeterminismAnalyzer.isDeterministic(unused)) {
+        pruned.set(i, new Constant(unused.at(), unused.type(), unused.modifier(), null));
+      }
+    }
+    return List.copyOf(pruned);
+  }
+
   /// Returns `coalesce(count, otherwise)`.
   public static BoundExpression countOr(BoundExpression count, long otherwise) {
     return new BoundExpression.Coalesce(
@@ -86,6 +103,50 @@ public final class LogicalPlans {
       case BoundQuery.Barrier barrier -> isTable(barrier.input());
       default -> false;
     };
+  }
+
+  /// Returns the right input of a join as a subquery of its left rows, which returns their matches.
+  ///
+  /// @param on without subqueries
+  public static BoundQuery correlated(BoundQuery right, List<BoundExpression> on, int leftWidth) {
+    return filter(BoundTrees.raise(right, 1), Lists.map(on, each -> correlated(each, leftWidth)));
+  }
+
+  private static BoundExpression correlated(BoundExpression predicate, int leftWidth) {
+    if (predicate instanceof BoundExpression.Column column) {
+      return column.levelsUp() == 0 && column.index() >= leftWidth
+          ? BoundTrees.shift(column, -leftWidth)
+          : BoundTrees.raise(column, 1);
+    }
+    return BoundTrees.replaceChildren(predicate, each -> correlated(each, leftWidth));
+  }
+
+  /// Returns whether a part of a plan may become a subquery, which runs any number of times and has
+  /// its own slots for runtime values.
+  public static boolean canBePlannedApart(BoundQuery query) {
+    List<BoundExpression> parts = new ArrayList<>();
+    UserCalls.visit(query, parts::add);
+    return DeterminismAnalyzer.isDeterministic(query)
+        && !Lists.any(
+            parts,
+            part ->
+                part instanceof BoundExpression.RuntimeValue
+                    || part instanceof BoundExpression.OuterAggregate
+                    || part instanceof BoundExpression.Subquery);
+  }
+
+  /// Returns the rows of an input with further columns, which are NULL.
+  public static Project withNulls(BoundQuery input, List<OutputColumn> all) {
+    List<BoundExpression> values = columns(input, 0, input.columns().size());
+    for (OutputColumn each : all.subList(values.size(), all.size())) {
+      values.add(new Constant(new Position(0), each.type(), each.modifier(), null));
+    }
+    return new Project(input, all, List.copyOf(values));
+  }
+
+  /// Returns the scan of a plan that {@link #isTable}.
+  public static BoundQuery.Scan table(BoundQuery plan) {
+    return plan instanceof BoundQuery.Scan scan ? scan : table(inputs(plan).getFirst());
   }
 
   /// Returns a node's inputs, except those that are planned separately: subqueries, the right input

@@ -40,7 +40,11 @@ public enum RuleName {
   DECORRELATE_BY_JOIN,
   PUSH_AGGREGATE_THROUGH_JOIN,
   PUSH_TOP_N_THROUGH_JOIN,
-  PUSH_TOP_N_THROUGH_AGGREGATE;
+  PUSH_TOP_N_THROUGH_AGGREGATE,
+  PRESORTED_TOP_N,
+  PARAMETERIZED_JOIN,
+  ELIMINATE_OUTER_JOIN,
+  OUTER_JOIN_TO_ANTI_JOIN;
 
   /// The session setting that lists the rules not to apply.
   public static final String SETTING = "halcyon.disabled_rules";

@@ -166,9 +166,8 @@ record AccessPathSelector(TableAccess access, RequiredProperties required) {
   private static boolean ordered(AccessPath path, List<SortKey> order, Set<Integer> fixed) {
     int at = 0;
     for (SortKey wanted : order) {
-      BoundExpression.Column column = Comparisons.sortedColumn(wanted.expression());
-      if (column == null) {
-        return false;
+      if (Comparisons.sortedColumn(wanted.expression()) == null && index(wanted) >= 0) {
+        return false; // A column of another type may have another order.
       }
       if (isFixed(wanted, fixed)) {
         continue;
@@ -176,7 +175,7 @@ record AccessPathSelector(TableAccess access, RequiredProperties required) {
       while (at < path.ordering().size() && isFixed(path.ordering().get(at), fixed)) {
         at++;
       }
-      if (at == path.ordering().size() || !same(path.ordering().get(at), wanted, column.index())) {
+      if (at == path.ordering().size() || !same(path.ordering().get(at), wanted)) {
         return false;
       }
       at++;
@@ -191,8 +190,12 @@ record AccessPathSelector(TableAccess access, RequiredProperties required) {
             || !Comparisons.readsNondeterministic(key.expression()));
   }
 
-  private static boolean same(SortKey given, SortKey wanted, int column) {
-    return index(given) == column
+  private static boolean same(SortKey given, SortKey wanted) {
+    return index(given) == index(wanted)
+        && (index(given) >= 0
+            || (given.expression().type().equals(wanted.expression().type())
+                && Comparison.subject(given.expression())
+                    .equals(Comparison.subject(wanted.expression()))))
         && given.expression().type().collatesLike(wanted.expression().type())
         && given.descending() == wanted.descending()
         && given.nullsFirst() == wanted.nullsFirst();

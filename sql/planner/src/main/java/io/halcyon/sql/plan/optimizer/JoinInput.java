@@ -10,6 +10,7 @@ import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.KeyTuples;
 import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.plan.estimate.Estimate;
+import io.halcyon.sql.plan.logical.Comparisons;
 import io.halcyon.sql.plan.logical.JoinKey;
 import io.halcyon.sql.plan.logical.LogicalPlans;
 import io.halcyon.sql.plan.logical.PlanningContext;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +90,17 @@ final class JoinInput {
     return node != null && LogicalPlans.isTable(node);
   }
 
+  /// Returns the logical plan if it {@link #isTable}; otherwise null.
+  @Nullable BoundQuery table() {
+    return isTable() ? node : null;
+  }
+
+  /// Returns whether the input is a table with an index on an expression.
+  boolean hasIndexOn(Planner planner, BoundExpression key) {
+    BoundQuery table = table();
+    return table != null && planner.context().hasKeyPart(LogicalPlans.table(table).relation(), key);
+  }
+
   /// Returns whether every execution within a statement has the same rows.
   boolean isDeterministic() {
     return node != null && DeterminismAnalyzer.isDeterministic(node);
@@ -123,7 +136,7 @@ final class JoinInput {
   /// Returns a plan that reads a table along an index on a key; null if there is none.
   @Nullable PhysicalPlan ascending(Planner planner, BoundExpression key) {
     PhysicalPlan ordered =
-        node != null && isTable()
+        node != null && isTable() && Comparisons.isColumn(key)
             ? planner.plan(
                 node,
                 RequiredProperties.of(needed).ordered(List.of(new SortKey(key, false, false))))
@@ -155,11 +168,16 @@ final class JoinInput {
 
   /// Returns whether runtime values bound all that a plan reads, so that it may run for each batch.
   static boolean seeks(PhysicalPlan plan) {
+    return isBounded(plan, bound -> BoundTrees.has(bound, RuntimeValue.class));
+  }
+
+  /// Returns whether each scan of a plan has a bound of some kind.
+  static boolean isBounded(PhysicalPlan plan, Predicate<BoundExpression> kind) {
     return switch (plan.operator()) {
-      case PhysicalOperator.Scan scan ->
-          Lists.any(scan.bounds(), bound -> BoundTrees.has(bound, RuntimeValue.class));
+      case PhysicalOperator.Scan scan -> Lists.any(scan.bounds(), kind);
       case PhysicalOperator other ->
-          !other.inputs().isEmpty() && other.inputs().stream().allMatch(JoinInput::seeks);
+          !other.inputs().isEmpty()
+              && other.inputs().stream().allMatch(input -> isBounded(input, kind));
     };
   }
 }

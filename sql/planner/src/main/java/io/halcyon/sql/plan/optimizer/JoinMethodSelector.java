@@ -74,7 +74,12 @@ record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder
       best = best.orCheaper(keptAcrossRounds(join));
     }
     // Shards evaluate whole pages, even if only a few rows are consumed.
-    return streaming ? best : best.orCheaper(planner.fragments().of(hashed, best));
+    best = streaming ? best : best.orCheaper(planner.fragments().of(hashed, best));
+    return condition.residual().isEmpty()
+            && condition.keys().stream().allMatch(JoinKey::canRestrict)
+        ? best
+        : best.orCheaper(
+            new ParameterizedJoin(planner).of(kind, left.plan(), right, on, needed, best));
   }
 
   private PhysicalPlan atRouter(Candidate join, PhysicalPlan hashed) {
@@ -104,7 +109,8 @@ record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder
             key ->
                 key.canRestrict()
                     ? right.estimate().column(key.right()).origin() != null
-                    : key.identifiesRightRows());
+                    : key.identifiesRightRows()
+                        || (key.canBeListed() && right.hasIndexOn(planner, key.right())));
     List<List<JoinKey>> choices = new ArrayList<>(Lists.map(keys, List::of));
     if (keys.size() > 1) {
       choices.addFirst(keys);
@@ -233,12 +239,16 @@ record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder
         .withSorted(keepsOrder);
   }
 
-  private @Nullable PhysicalPlan runtimeFilter(
-      Candidate join, List<JoinKey> keys, boolean byIndex) {
+  private @Nullable PhysicalPlan runtimeFilter(Candidate join, List<JoinKey> all, boolean byIndex) {
+    // A filter on a key that has only one value would be estimated to drop rows, and drop none.
+    List<JoinKey> keys =
+        Lists.filter(
+            all, key -> byIndex || join.right.estimate().column(key.right()).distinct() > 1);
     double rows = join.left.plan().rows();
     int rowsMax =
         streaming ? Batch.ROWS : byIndex ? (int) RuleContext.IN_LIST_ROWS_MAX : FILTER_ROWS_MAX;
-    if (rows > rowsMax
+    if (keys.isEmpty()
+        || rows > rowsMax
         || !CostModel.fitsInMemory(rows, join.left.plan().width(), planner.context().memoryBytes())
         || (streaming && keepsOrder)
         || join.right.plan().cost().total() < FILTERED_COST_MIN

@@ -10,10 +10,13 @@ import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.logical.JoinGraph;
 import io.halcyon.sql.plan.logical.JoinKeyGuards;
 import io.halcyon.sql.plan.logical.JoinKind;
+import io.halcyon.sql.plan.logical.LogicalPlans;
 import io.halcyon.sql.plan.logical.RuleName;
+import io.halcyon.sql.plan.physical.Cost;
 import io.halcyon.sql.plan.physical.PhysicalOperator;
 import io.halcyon.sql.plan.physical.PhysicalPlan;
 import io.halcyon.sql.plan.rule.CommuteRightJoin;
+import io.halcyon.sql.plan.rule.EliminateOuterJoin;
 import java.util.BitSet;
 import java.util.List;
 
@@ -31,6 +34,10 @@ record JoinPlanner(Planner planner) {
       PhysicalPlan best =
           new PushTopNThroughJoin(planner).inner(graph, orders, orders.best(), required);
       return new FilterPlanner(planner).check(join, best, graph.residual(), required);
+    }
+    BoundQuery alone = new EliminateOuterJoin(planner.context()).apply(join, required.needed());
+    if (alone != null) {
+      return planner.plan(alone, required);
     }
     PhysicalPlan plan = outer(join, required);
     BoundQuery commuted =
@@ -71,13 +78,21 @@ record JoinPlanner(Planner planner) {
         new Join(join.kind(), join.left(), right, join.condition(), true, join.columns());
     BitSet needed = OuterReferences.columns(join.right());
     needed.or(read.get(0, leftWidth));
-    PhysicalPlan left = planner.plan(join.left(), required.unordered(needed));
-    return planner.of(
-        new PhysicalOperator.LateralJoin(left, narrowed),
-        join,
-        required,
+    PushTopNThroughJoin topN = new PushTopNThroughJoin(planner);
+    JoinInput first = topN.preservedInput(join, needed, required);
+    PhysicalPlan ordered = first == null ? topN.orderedInput(join, needed, required) : null;
+    PhysicalPlan left =
+        first != null
+            ? first.plan()
+            : ordered != null ? ordered : planner.plan(join.left(), required.unordered(needed));
+    Cost cost =
         left.cost()
-            .plus(left.rows() + planner.subqueries().of(narrowed.right(), false, left.rows())));
+            .plus(left.rows() + planner.subqueries().of(narrowed.right(), false, left.rows()));
+    PhysicalPlan plan =
+        planner.of(new PhysicalOperator.LateralJoin(left, narrowed), join, required, cost);
+    double part = first == null ? 1 : left.rows() / planner.estimator().of(join.left()).rows();
+    return plan.estimated(plan.rows() * part, cost.plus(plan.rows() * part * CostModel.ROW))
+        .withSorted(ordered != null);
   }
 
   /// Returns a query whose select list computes only the needed columns. It is planned apart from
@@ -90,7 +105,7 @@ record JoinPlanner(Planner planner) {
           new BoundQuery.Sort(
               pruned(input, RequiredProperties.of(needed).ordered(keys).needed()), keys, columns);
       case BoundQuery.Project(var input, var columns, var expressions) ->
-          new BoundQuery.Project(input, columns, ProjectPlanner.pruned(expressions, needed));
+          new BoundQuery.Project(input, columns, LogicalPlans.pruned(expressions, needed));
       default -> query;
     };
   }

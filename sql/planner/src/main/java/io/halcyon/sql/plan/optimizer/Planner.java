@@ -9,6 +9,7 @@ import io.halcyon.sql.bound.BoundQuery.Join;
 import io.halcyon.sql.bound.BoundQuery.Project;
 import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.OuterReferences;
+import io.halcyon.sql.bound.QueryParts;
 import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.bound.TopN;
@@ -21,6 +22,7 @@ import io.halcyon.sql.plan.physical.Cost;
 import io.halcyon.sql.plan.physical.LimitBounds;
 import io.halcyon.sql.plan.physical.PhysicalOperator;
 import io.halcyon.sql.plan.physical.PhysicalPlan;
+import io.halcyon.sql.plan.rule.EliminateOuterJoin;
 import io.halcyon.sql.plan.rule.PostponeProjection;
 import io.halcyon.sql.plan.rule.Rewriter;
 import io.halcyon.sql.plan.rule.RuleContext;
@@ -146,7 +148,7 @@ final class Planner {
       case BoundQuery.Barrier barrier -> plan(barrier.input(), required);
       case Project project -> new ProjectPlanner(this).plan(project, List.of(), required);
       case Join join -> new JoinPlanner(this).plan(join, required);
-      case Group group -> new AggregatePlanner(this).plan(group, required);
+      case Group group -> new AggregatePlanner(this).plan(withoutUnusedJoins(group), required);
       case BoundQuery.GroupingSets group -> new AggregatePlanner(this).plan(group, required);
       case BoundQuery.Distinct distinct -> new AggregatePlanner(this).plan(distinct, required);
       case BoundQuery.DistinctOn distinct -> distinctOn(distinct, required);
@@ -210,6 +212,16 @@ final class Planner {
         input.width(),
         input.cost(),
         input.sorted());
+  }
+
+  /// Eliminates joins before the aggregation is planned, so that shards can evaluate what remains.
+  private Group withoutUnusedJoins(Group group) {
+    BoundQuery input =
+        new EliminateOuterJoin(context)
+            .apply(group.input(), Conjuncts.columns(QueryParts.expressions(group)));
+    return input == null
+        ? group
+        : new Group(input, group.columns(), group.keys(), group.aggregates());
   }
 
   private PhysicalPlan sort(BoundQuery.Sort sort, RequiredProperties required) {

@@ -1,17 +1,15 @@
 package io.halcyon.sql.plan.optimizer;
 
 import io.halcyon.sql.bound.BoundExpression;
-import io.halcyon.sql.bound.BoundExpression.Constant;
 import io.halcyon.sql.bound.BoundQuery.Project;
-import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.plan.logical.Comparisons;
 import io.halcyon.sql.plan.logical.Conjuncts;
+import io.halcyon.sql.plan.logical.LogicalPlans;
 import io.halcyon.sql.plan.physical.PhysicalOperator;
 import io.halcyon.sql.plan.physical.PhysicalPlan;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +22,7 @@ record ProjectPlanner(Planner planner) {
   PhysicalPlan plan(
       Project project, List<BoundExpression> predicates, RequiredProperties required) {
     List<BoundExpression> expressions =
-        pruned(project.expressions(), required.reading(predicates).needed());
+        LogicalPlans.pruned(project.expressions(), required.reading(predicates).needed());
     List<SortKey> order = below(required.order(), expressions);
     boolean keepsOrder = order.size() == required.order().size();
     RequiredProperties below =
@@ -54,18 +52,6 @@ record ProjectPlanner(Planner planner) {
                 planner.subqueries().of(expressions, input.rows())
                     + planner.subqueries().of(predicates, input.rows())),
         sorted);
-  }
-
-  /// Replaces the expressions that are not needed and have no side effects with NULL.
-  static List<BoundExpression> pruned(List<BoundExpression> all, BitSet needed) {
-    List<BoundExpression> pruned = new ArrayList<>(all);
-    for (int i = needed.nextClearBit(0); i < all.size(); i = needed.nextClearBit(i + 1)) {
-      BoundExpression unused = all.get(i);
-      if (DeterminismAnalyzer.isDeterministic(unused)) {
-        pruned.set(i, new Constant(unused.at(), unused.type(), unused.modifier(), null));
-      }
-    }
-    return List.copyOf(pruned);
   }
 
   /// Rewrites a top-N over a projection into one over its input. Returns null if that is not

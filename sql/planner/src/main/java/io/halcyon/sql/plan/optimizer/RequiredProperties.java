@@ -89,14 +89,23 @@ record RequiredProperties(
   /// Returns the top-N relative to a range of columns, or null unless all its keys are columns in
   /// that range.
   @Nullable TopN rankingWithin(int first, int end) {
-    return topN != null
-            && topN.expressions().stream()
-                .allMatch(key ->
-                    key instanceof Column column
-                        && column.levelsUp() == 0
-                        && column.index() >= first
-                        && column.index() < end)
-        ? topN.with(key -> BoundTrees.shift(key, -first))
-        : null;
+    List<SortKey> keys = leadingKeysWithin(first, end);
+    return topN != null && keys.size() == topN.keys().size() ? new TopN(keys, topN.count()) : null;
+  }
+
+  /// Returns the leading keys of the top-N that are columns in a range, relative to that range.
+  List<SortKey> leadingKeysWithin(int first, int end) {
+    return topN == null
+        ? List.of()
+        : topN.keys().stream()
+            .takeWhile(key ->
+                key.expression() instanceof Column column
+                    && column.levelsUp() == 0
+                    && column.index() >= first
+                    && column.index() < end)
+            .map(key ->
+                new SortKey(
+                    BoundTrees.shift(key.expression(), -first), key.descending(), key.nullsFirst()))
+            .toList();
   }
 }

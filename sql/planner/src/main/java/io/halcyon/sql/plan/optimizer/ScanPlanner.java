@@ -62,7 +62,7 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
         }
       }
     }
-    return whole;
+    return new PresortedTopN(planner).scan(scan, predicates, whole, required);
   }
 
   /// While a scan waits for a lock, the row may change to match another operand.
@@ -118,7 +118,7 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
     return new PhysicalPlan(
         new PhysicalOperator.IndexUnion(scan.relation(), List.copyOf(scans)),
         scan.columns(),
-        whole.rows(),
+        Math.min(whole.rows(), expected.stream().mapToDouble(PhysicalPlan::rows).sum()),
         whole.width(),
         expected.stream().map(PhysicalPlan::cost).reduce(Cost.ZERO, Cost::plus),
         false);

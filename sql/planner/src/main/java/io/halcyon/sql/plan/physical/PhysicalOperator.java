@@ -55,7 +55,9 @@ public sealed interface PhysicalOperator {
   /// Reads a table. The shards evaluate predicates and top-N on long unordered ranges.
   ///
   /// @param bounds the predicates of the access that bound the keys
-  /// @param topN which rows are needed; null for all
+  /// @param topN which rows are needed; null for all. With a fallback, it has the leading keys of
+  ///   the fallback's top-N, in whose order the path reads, and the peers of the last row are
+  ///   needed too
   /// @param fallback the unordered scan that takes over once this ordered scan has cost as much as
   ///   the fallback would
   /// @param lossyOrder the required order, without its fixed columns, if the path has it only as
@@ -239,7 +241,11 @@ public sealed interface PhysicalOperator {
 
   /// Stops an ordered input once its {@link TopNJoin} has returned `count` rows. The rows that it
   /// has already emitted are still joined, and no later row can sort before them.
-  record TopNDriver(PhysicalPlan input, int slot, int count) implements Unary {}
+  ///
+  /// @param presorted the input's order if it has only the leading keys of the top-N, so that it
+  ///   may stop only where they change; otherwise empty
+  record TopNDriver(PhysicalPlan input, int slot, int count, List<SortKey> presorted)
+      implements Unary {}
 
   /// Finds the last of the first `count` distinct values of a column, and groups only the rows up
   /// to that value.

@@ -4,6 +4,7 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.SortKey;
+import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.bound.VolatileCalls;
 import io.halcyon.sql.plan.logical.Conjuncts;
 import java.util.ArrayList;
@@ -29,7 +30,8 @@ public final class PostponeProjection implements Rule {
   /// PostgreSQL does (its documentation of `SELECT`, "SELECT List"). Returns null if there is
   /// nothing to postpone.
   ///
-  /// @param few whether only the first rows are needed, in which case subqueries are postponed too
+  /// @param few whether only the first rows are needed, in which case subqueries and calls of
+  ///   user-defined functions are postponed too
   public static @Nullable BoundQuery postponed(BoundQuery.Sort sort, boolean few) {
     if (!(sort.input() instanceof BoundQuery.Project list)) {
       return null;
@@ -70,7 +72,9 @@ public final class PostponeProjection implements Rule {
 
   private static boolean waits(BoundExpression expression, boolean few) {
     return !VolatileCalls.in(List.of(expression)).isEmpty()
-        || (few && BoundTrees.has(expression, BoundExpression.Subquery.class));
+        || (few
+            && (BoundTrees.has(expression, BoundExpression.Subquery.class)
+                || !UserCalls.in(List.of(expression)).isEmpty()));
   }
 
   /// Returns the input columns of a select list, with NULL for those that are unused or used only

@@ -27,6 +27,7 @@ public final class Rewriter {
           new PushFilterThroughSetOperation(),
           new PushFilterThroughBarrier(),
           new SimplifyOuterJoin(),
+          new OuterJoinToAntiJoin(),
           new InlineConstantRow(),
           new InlineLateralValues(),
           new PushFilterIntoJoin(),
