@@ -11,6 +11,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A response stream that reconnects when it breaks or makes no progress, to another router if
 /// necessary. It retries indefinitely and fails only on a non-retryable error.
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <A> the message type
 final class ReconnectingStream<A> implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(ReconnectingStream.class);
+
   /// The longest wait for a router's first message, before any doubling.
   private static final Duration FIRST_MESSAGE_MAX = Duration.ofSeconds(5);
 
@@ -186,6 +190,10 @@ final class ReconnectingStream<A> implements AutoCloseable {
   private void reopenLater(ResponseStream<?, A> current, Failure failure) {
     stream = null;
     current.close();
+    if (failure instanceof Failure.Overloaded && !answered && failures == 0) {
+      // A stream that names its start is retried indefinitely, so its reader sees no failure.
+      log.atWarn().addKeyValue("problem", failure.message()).log("stream refused; retrying");
+    }
     lastFailure = failure;
     if (RetryRules.blamesRouter(failure)) {
       streams.reconnect(router, openedNanos);

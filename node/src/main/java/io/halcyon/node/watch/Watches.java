@@ -61,7 +61,8 @@ public final class Watches {
         >= WATCHES_PER_SHARD_MAX) {
       sink.fail(
           new io.halcyon.core.failure.Failure.Overloaded(
-              "shard " + replica.shard() + " has too many watches",
+              "shard %s has reached its limit of %d watches"
+                  .formatted(replica.shard(), WATCHES_PER_SHARD_MAX),
               java.time.Duration.ofSeconds(1)));
       return () -> {};
     }

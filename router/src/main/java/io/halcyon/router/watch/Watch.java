@@ -361,6 +361,8 @@ public final class Watch {
       case Failure.Denied f -> fail(f);
       case Failure.Unsupported f -> fail(f);
       case Failure.Internal f when Bugs.isBug(f) -> fail(f);
+      // The client retries, and can name the shard's limit if it gives up.
+      case Failure.Overloaded f when !opened && hasRetryingClient() -> fail(f);
       case Failure.Unavailable _,
           Failure.Blocked _,
           Failure.Overloaded _,
@@ -376,6 +378,11 @@ public final class Watch {
         reopenLater(lane);
       }
     }
+  }
+
+  private boolean hasRetryingClient() {
+    return sink.purpose() == WatchShardRequest.Purpose.CLIENT_WATCH
+        || sink.purpose() == WatchShardRequest.Purpose.OBSERVATION;
   }
 
   private void reopenLater(Lane lane) {

@@ -200,6 +200,24 @@ class WatchTest {
   }
 
   @Test
+  void aShardsLimitEndsAWatchThatHasNotStarted() {
+    Failure full = new Failure.Overloaded("too many watches", Duration.ofSeconds(1));
+    ShardStreams refusing =
+        (address, request, listener) -> {
+          listener.ended(full);
+          return streams.open(address, request, listener);
+        };
+    Sink sink = new Sink();
+    open(
+        new Watches(
+            harness.dispatcher, refusing, () -> harness.loop, Harness.RETRY, WatchConfig.DEFAULT),
+        everything(0),
+        sink);
+
+    assertThat(sink.awaitEnd()).isEqualTo(full);
+  }
+
+  @Test
   void aBugOnANodeEndsTheWatch() {
     Failure bug = Bugs.report("a test", new IllegalStateException());
     ShardStreams buggy =
