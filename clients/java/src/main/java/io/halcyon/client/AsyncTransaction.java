@@ -283,11 +283,11 @@ public final class AsyncTransaction {
     };
   }
 
-  /// A commit that was sent but got no response is ambiguous, regardless of why the session ended.
+  /// A commit that was sent but got no response is ambiguous, unless no router started the session.
   /// This holds even if this attempt wrote nothing, because another attempt of the request may
   /// have.
   private CommitOutcome unanswered(Failure why) {
-    return why instanceof Failure.Unsupported
+    return why instanceof Failure.Unsupported || stream.wasRefused()
         ? new CommitOutcome.Failed(why)
         : new CommitOutcome.Ambiguous(
             request, Optional.ofNullable(anchor.commitAnchor()), why.message());

@@ -2,6 +2,7 @@ package io.halcyon.client;
 
 import io.halcyon.client.rpc.TransactionStreams;
 import io.halcyon.core.failure.Failure;
+import io.halcyon.rpc.Failures;
 
 /// Classifies the failure of an attempt for the retry loops. Stateless.
 final class RetryRules {
@@ -40,21 +41,14 @@ final class RetryRules {
     return sent || failure instanceof Failure.Ambiguous || failure instanceof Failure.Internal;
   }
 
-  /// Like [#leavesOpen], for a unary call. Without a response from the router, the outcome is
-  /// unknown. A router that lacks the service or refuses the login has responded.
+  /// Like [#leavesOpen], for a unary call. Without a response from the router, the outcome of a
+  /// call that may have started is unknown. A router that lacks the service has responded.
   static boolean unaryLeavesOpen(Failure failure, Throwable thrown) {
     boolean unanswered =
         !TransactionStreams.answered(thrown)
-            && !(failure instanceof Failure.Unsupported)
-            && !(failure instanceof Failure.Denied);
+            && !TransactionStreams.neverStarted(thrown)
+            && !(failure instanceof Failure.Unsupported);
     return leavesOpen(failure, unanswered);
-  }
-
-  /// Like [#unaryLeavesOpen], for a program without options. Released clients report its refused
-  /// login as ambiguous, like any other status without a trailer.
-  static boolean programLeavesOpen(Failure failure, Throwable thrown) {
-    return leavesOpen(
-        failure, !TransactionStreams.answered(thrown) && !(failure instanceof Failure.Unsupported));
   }
 
   /// Like [#conclusion], for a unary call. A conflict in the last attempt does not rule out that an
@@ -86,6 +80,7 @@ final class RetryRules {
     if (last instanceof Failure.Overloaded
         || last instanceof Failure.ClockSkew
         || last instanceof Failure.Denied
+        || Failures.isRefusedLogin(last)
         || last instanceof Failure.Unsupported
         || last instanceof Failure.WrongValue
         || last instanceof Failure.OutOfRange

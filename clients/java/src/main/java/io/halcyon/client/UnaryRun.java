@@ -92,12 +92,7 @@ final class UnaryRun<Q, R, T> implements Session.Call {
         .attemptTimeout()
         .onFailure(
             failure, attempts, session.transactions().routers(), sentNanos, session.nowNanos());
-    open |=
-        switch (call.kind()) {
-          case READ -> false;
-          case PROGRAM -> RetryRules.programLeavesOpen(failure, thrown);
-          case WRITE, BULK_WRITE -> RetryRules.unaryLeavesOpen(failure, thrown);
-        };
+    open |= call.kind() != UnaryCall.Kind.READ && RetryRules.unaryLeavesOpen(failure, thrown);
     if (RetryRules.blamesRouter(failure)) {
       router = (router + 1) % session.transactions().routers();
     }

@@ -11,6 +11,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.halcyon.core.failure.Failure;
@@ -33,11 +34,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /// A router without a cluster: real streams, a map behind them, and a script of misbehaviour.
 final class FakeRouter implements AutoCloseable {
@@ -59,6 +62,10 @@ final class FakeRouter implements AutoCloseable {
   final Queue<OpRequest> received = new ConcurrentLinkedQueue<>();
   final Queue<Misbehaviour> script = new ConcurrentLinkedQueue<>();
   final BlockingQueue<OpenedWatch> watches = new LinkedBlockingQueue<>();
+
+  /// If set, each new call ends with it on its first message, as when a login is checked meanwhile.
+  volatile @Nullable StatusRuntimeException refusal;
+
   private final FakeStore store;
   private final RpcServer server;
 
@@ -83,12 +90,37 @@ final class FakeRouter implements AutoCloseable {
                     Duration.ofMillis(100),
                     100),
                 loops)
-            .service(frameServer.bind(withPeer(new Service()), PipelineService.KV, Handler::new))
+            .service(
+                guarded(
+                    frameServer.bind(withPeer(new Service()), PipelineService.KV, Handler::new)))
             .frames(frameServer);
     for (BindableService service : more) {
-      builder.service(withPeer(service));
+      builder.service(guarded(withPeer(service)));
     }
     this.server = builder.start();
+  }
+
+  private ServerServiceDefinition guarded(ServerServiceDefinition service) {
+    return ServerInterceptors.intercept(
+        service,
+        new ServerInterceptor() {
+          @Override
+          public <Q, R> ServerCall.Listener<Q> interceptCall(
+              ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+            StatusRuntimeException why = refusal;
+            if (why == null) {
+              return next.startCall(call, headers);
+            }
+            call.request(1);
+            return new ServerCall.Listener<>() {
+              @Override
+              public void onMessage(Q message) {
+                call.close(
+                    why.getStatus(), Objects.requireNonNullElse(why.getTrailers(), new Metadata()));
+              }
+            };
+          }
+        });
   }
 
   private static ServerServiceDefinition withPeer(BindableService service) {

@@ -161,22 +161,22 @@ class ProgramsIT {
   }
 
   @Test
-  void aRefusedLoginIsReportedAsInEarlierReleases() {
+  void aRefusalIsAmbiguousOnlyAfterAnUnansweredAttempt() {
     Runnable blocking = () -> client.execute(TRANSFER, WriteOptions.DEFAULT);
     Runnable future =
         () -> client.async().await(client.async().execute(TRANSFER, WriteOptions.DEFAULT));
-    for (Runnable call : List.of(blocking, future)) {
+    Runnable plain = () -> client.execute(TRANSFER);
+    for (Runnable call : List.of(blocking, future, plain)) {
       refuse(Status.PERMISSION_DENIED);
       assertThat(failureOf(call)).isInstanceOf(Failure.Denied.class);
-      refuse(Status.UNAVAILABLE);
-      refuse(Status.PERMISSION_DENIED);
-      assertThat(failureOf(call)).isInstanceOf(Failure.Ambiguous.class);
+      refuse(Status.UNAUTHENTICATED);
+      assertThat(failureOf(call)).isInstanceOf(Failure.Invalid.class);
+      for (Status refusal : List.of(Status.PERMISSION_DENIED, Status.UNAUTHENTICATED)) {
+        refuse(Status.UNAVAILABLE);
+        refuse(refusal);
+        assertThat(failureOf(call)).isInstanceOf(Failure.Ambiguous.class);
+      }
     }
-
-    refuse(Status.PERMISSION_DENIED);
-    assertThat(failureOf(() -> client.execute(TRANSFER))).isInstanceOf(Failure.Ambiguous.class);
-    refuse(Status.UNAUTHENTICATED);
-    assertThat(failureOf(() -> client.execute(TRANSFER))).isInstanceOf(Failure.Invalid.class);
   }
 
   private void refuse(Status status) {

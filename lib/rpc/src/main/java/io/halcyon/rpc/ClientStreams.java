@@ -201,7 +201,7 @@ final class ClientStreams {
   private void ended(ClientCall<byte[], byte[]> attempt, Failure failure) {
     ClientCall<byte[], byte[]> current = call;
     if (retired.remove(attempt)) {
-      outstanding.failSentOn(attempt, failure);
+      outstanding.failSentOn(attempt, failure, true);
     } else if (attempt.equals(successor) && current != null) {
       successor = null;
       replaceAfter(current, config.backoffMax());
@@ -385,7 +385,9 @@ final class ClientStreams {
       Failure failure = Failures.fromStatus(status, trailers);
       if (Bugs.isBug(failure)) {
         // Only the operations that may have met the bug are not retried.
-        onLoop(() -> outstanding.failSentOn(attempt, failure));
+        onLoop(() -> outstanding.failSentOn(attempt, failure, true));
+      } else if (Failures.neverStarted(status, trailers)) {
+        onLoop(() -> outstanding.failSentOn(attempt, failure, false));
       }
       switch (status.getCode()) {
         // A retry would not help.

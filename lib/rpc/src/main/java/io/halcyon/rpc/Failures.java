@@ -13,6 +13,9 @@ import io.halcyon.core.id.Epoch;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.proto.v1.FailureDetail;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -27,6 +30,8 @@ public final class Failures {
           "halcyon-failure-bin", ProtoUtils.metadataMarshaller(FailureDetail.getDefaultInstance()));
 
   private static final Duration RETRY_AFTER_UNKNOWN = Duration.ofMillis(100);
+
+  private static final String LOGIN_REFUSED = "login refused: ";
 
   private Failures() {}
 
@@ -301,13 +306,41 @@ public final class Failures {
       case DEADLINE_EXCEEDED -> new Failure.DeadlineExceeded(text);
       case UNKNOWN -> new Failure.Ambiguous(text);
       case ABORTED -> new Failure.RetryWindowPassed(text);
-      case INVALID_ARGUMENT, UNAUTHENTICATED -> new Failure.Invalid(text);
+      case INVALID_ARGUMENT -> new Failure.Invalid(text);
+      case UNAUTHENTICATED -> new Failure.Invalid(LOGIN_REFUSED + text);
       case PERMISSION_DENIED -> new Failure.Denied(text);
       case UNIMPLEMENTED -> new Failure.Unsupported(text);
       case FAILED_PRECONDITION -> new Failure.WrongValue(text);
       case OUT_OF_RANGE -> new Failure.OutOfRange(text);
       case OK, NOT_FOUND, ALREADY_EXISTS, INTERNAL, DATA_LOSS -> new Failure.Internal(text);
     };
+  }
+
+  /// Returns whether a failure is about the caller's credentials. Unlike any other `Invalid`, it
+  /// does not rule out that an earlier attempt of the request succeeded.
+  public static boolean isRefusedLogin(Failure failure) {
+    return failure instanceof Failure.Invalid invalid && invalid.detail().startsWith(LOGIN_REFUSED);
+  }
+
+  /// Returns whether a call ended before a service saw any of its messages: no connection was
+  /// established, or the server refused the caller.
+  public static boolean neverStarted(Status status, @Nullable Metadata trailers) {
+    if (trailers != null && trailers.containsKey(TRAILER)) {
+      return false;
+    }
+    return switch (status.getCode()) {
+      case UNAUTHENTICATED, PERMISSION_DENIED -> true;
+      case UNAVAILABLE -> isFailureToConnect(status.getCause());
+      default -> false;
+    };
+  }
+
+  private static boolean isFailureToConnect(@Nullable Throwable cause) {
+    return cause != null
+        && (cause instanceof ConnectException
+            || cause instanceof UnknownHostException
+            || cause instanceof CertificateException
+            || isFailureToConnect(cause.getCause()));
   }
 
   private static String text(Status status) {

@@ -120,11 +120,13 @@ final class OutstandingOperations {
   }
 
   /// Fails the operations that were sent on a stream that has ended.
-  void failSentOn(Object stream, Failure failure) {
+  ///
+  /// @param mayHaveRun false if the server refused the stream without reading from it
+  void failSentOn(Object stream, Failure failure, boolean mayHaveRun) {
     for (ClientOperation operation : List.copyOf(byId.values())) {
       if (stream.equals(operation.stream)) {
         byId.remove(operation.id);
-        fail(operation, failure, true);
+        fail(operation, failure, mayHaveRun);
       }
     }
   }

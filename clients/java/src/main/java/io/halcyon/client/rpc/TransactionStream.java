@@ -1,6 +1,7 @@
 package io.halcyon.client.rpc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCallStreamObserver;
@@ -47,7 +48,15 @@ public final class TransactionStream implements AutoCloseable {
   @GuardedBy("lock")
   private long lastId;
 
+  private volatile boolean responded;
+  private volatile boolean refused;
+
   TransactionStream() {}
+
+  /// Returns whether the stream has ended without a router starting any of its requests.
+  public boolean wasRefused() {
+    return refused;
+  }
 
   /// Sends a request; its id is set here. The future fails with a {@link HalcyonException}.
   ///
@@ -98,11 +107,13 @@ public final class TransactionStream implements AutoCloseable {
 
       @Override
       public void onNext(TxnResponse response) {
+        responded = true;
         answered(response);
       }
 
       @Override
       public void onError(Throwable thrown) {
+        refused = !responded && isRefusal(thrown);
         end(failure(thrown));
       }
 
@@ -111,6 +122,15 @@ public final class TransactionStream implements AutoCloseable {
         end(ENDED);
       }
     };
+  }
+
+  /// A router that is at its limit of sessions says so before it reads a request.
+  private static boolean isRefusal(Throwable thrown) {
+    Metadata trailers = Status.trailersFromThrowable(thrown);
+    return Failures.neverStarted(Status.fromThrowable(thrown), trailers)
+        || (trailers != null
+            && trailers.containsKey(Failures.TRAILER)
+            && failure(thrown) instanceof Failure.Overloaded);
   }
 
   private void answered(TxnResponse response) {

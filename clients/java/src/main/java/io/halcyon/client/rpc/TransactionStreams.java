@@ -45,6 +45,12 @@ public final class TransactionStreams {
         && status.getTrailers().containsKey(Failures.TRAILER);
   }
 
+  /// Returns whether a call failed before a router could start it.
+  public static boolean neverStarted(Throwable failed) {
+    return failed.getCause() instanceof StatusRuntimeException status
+        && Failures.neverStarted(status.getStatus(), status.getTrailers());
+  }
+
   private TransactionsGrpc.TransactionsStub stub(int router, long timeoutMillis) {
     return TransactionsGrpc.newStub(ready(router))
         .withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
