@@ -3,8 +3,6 @@ package io.halcyon.rpc;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.MetadataUtils;
-import io.halcyon.rpc.tls.Login;
 import io.halcyon.rpc.tls.Tls;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -82,9 +80,8 @@ public final class Channels {
       builder.usePlaintext();
     } else {
       builder.sslContext(loops.clientContext());
-      Login login = tls.login();
-      if (login != null) {
-        builder.intercept(MetadataUtils.newAttachHeadersInterceptor(GrpcSecurity.headers(login)));
+      if (tls.hasLogin()) {
+        builder.intercept(new LoginCredentials(tls));
       }
     }
     return builder

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -34,11 +35,14 @@ public final class Tls {
   private final SSLContext peers;
   private final SSLContext accepting;
 
-  private final @Nullable Login login;
+  private final @Nullable Supplier<Login> logins;
 
   private Tls(
-      ReloadingCredentials credentials, PeerRole clients, PeerRole servers, @Nullable Login login) {
-    this.login = login;
+      ReloadingCredentials credentials,
+      PeerRole clients,
+      PeerRole servers,
+      @Nullable Supplier<Login> logins) {
+    this.logins = logins;
     this.credentials = credentials;
     this.clients = clients;
     this.servers = servers;
@@ -71,11 +75,21 @@ public final class Tls {
   ///
   /// @throws IOException if the files are unreadable or invalid
   public static Tls client(PemFiles files, Login login) throws IOException {
+    return client(files, () -> login);
+  }
+
+  /// Returns the settings of a client whose password may change. Open sessions and streams keep the
+  /// login with which they began, so the user should stay the same.
+  ///
+  /// @param logins returns the current login. It is invoked for each new gRPC call, possibly on a
+  ///   network thread, so it must not block. If it throws, the call fails as a refused login
+  /// @throws IOException if the files are unreadable or invalid
+  public static Tls client(PemFiles files, Supplier<Login> logins) throws IOException {
     return new Tls(
         new ReloadingCredentials(files, CHECK_EVERY, SystemClock.INSTANCE),
         PeerRole.CLIENT,
         PeerRole.NAMED_HOST,
-        login);
+        logins);
   }
 
   private static Tls of(PemFiles files, PeerRole clients, PeerRole servers) throws IOException {
@@ -89,8 +103,13 @@ public final class Tls {
     return new Tls(new ReloadingCredentials(files, CHECK_EVERY, clock), clients, servers, null);
   }
 
+  public boolean hasLogin() {
+    return logins != null;
+  }
+
+  /// Returns the current login; null if this process has none.
   public @Nullable Login login() {
-    return login;
+    return logins == null ? null : logins.get();
   }
 
   public PemFiles files() {
