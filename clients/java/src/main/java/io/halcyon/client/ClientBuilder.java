@@ -17,6 +17,7 @@ public final class ClientBuilder {
   private int connectionsPerRouter = ClientConfig.DEFAULT.connectionsPerRouter();
   private int outstandingMax = ClientConfig.DEFAULT.outstandingMax();
   private int eventLoops = ClientConfig.DEFAULT.eventLoops();
+  private SqlPoolConfig sqlPool = SqlPoolConfig.DEFAULT;
   private @Nullable Tls tls;
   private Supplier<String> traceparent = () -> "";
 
@@ -70,6 +71,12 @@ public final class ClientBuilder {
     return this;
   }
 
+  /// Sets the size and idle timeout of the pool of SQL sessions.
+  public ClientBuilder sqlPool(SqlPoolConfig settings) {
+    sqlPool = settings;
+    return this;
+  }
+
   /// Propagates the application's trace context, so that the cluster's spans join its traces.
   ///
   /// @param current returns the W3C `traceparent` of the calling thread, or an empty string. The
@@ -93,6 +100,7 @@ public final class ClientBuilder {
             eventLoops,
             tls),
         timeout != null,
+        sqlPool,
         traceparent);
   }
 }

@@ -56,16 +56,20 @@ public final class HalcyonClient implements AutoCloseable {
   /// Creates a client, which connects in the background. The configured timeout applies to SQL
   /// statements only if it differs from the default.
   public static HalcyonClient connect(ClientConfig config) {
-    return connect(config, !config.timeout().equals(ClientConfig.DEFAULT.timeout()), () -> "");
+    boolean timeoutWasSet = !config.timeout().equals(ClientConfig.DEFAULT.timeout());
+    return connect(config, timeoutWasSet, SqlPoolConfig.DEFAULT, () -> "");
   }
 
   static HalcyonClient connect(
-      ClientConfig config, boolean timeoutWasSet, Supplier<String> traceparent) {
+      ClientConfig config,
+      boolean timeoutWasSet,
+      SqlPoolConfig sqlPool,
+      Supplier<String> traceparent) {
     Session session = new Session(config, traceparent);
     return new HalcyonClient(
         session,
         new AsyncClient(session, config.timeout()),
-        new SqlClient(session, config.timeout(), timeoutWasSet),
+        new SqlClient(session, config.timeout(), timeoutWasSet, sqlPool),
         new RetriedCalls(session, config.timeout()));
   }
 

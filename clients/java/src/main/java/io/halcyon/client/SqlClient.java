@@ -5,7 +5,6 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each call borrows a pooled session, which is reset afterwards. The role, settings, temporary
 /// tables, advisory locks and other session state therefore last only for that call. A transaction
-/// cannot span calls either; use [#transact] or [#open].
+/// cannot span calls either; use [#transact] or [#open]. If no session is free, calls wait in order
+/// of arrival, and fail with `Overloaded` after the client's timeout; see [SqlPoolConfig].
 ///
 /// A timeout that was set explicitly on the client is the deadline of each call. At the deadline,
 /// the client cancels the statement. The call then fails with `DeadlineExceeded`, or with
@@ -50,19 +50,18 @@ public final class SqlClient {
   /// The deadline for statements, which each call starts separately.
   private final SqlDeadline limit;
 
-  private final SqlOptions options;
+  private final SqlConnector connector;
   private final SqlPool pool;
-  private final AtomicInteger router;
 
   /// @param timeoutWasSet whether the application set the timeout, which then also applies to
   ///   statements
-  SqlClient(Session session, Duration timeout, boolean timeoutWasSet) {
+  SqlClient(Session session, Duration timeout, boolean timeoutWasSet, SqlPoolConfig poolConfig) {
     this(
         session,
         timeout,
         timeoutWasSet ? SqlDeadline.eachWait(timeout) : SqlDeadline.NONE,
         SqlOptions.DEFAULT,
-        new SqlPool());
+        new SqlPool(session, poolConfig));
   }
 
   private SqlClient(
@@ -70,9 +69,8 @@ public final class SqlClient {
     this.session = session;
     this.timeout = timeout;
     this.limit = limit;
-    this.options = options;
+    this.connector = new SqlConnector(session, options);
     this.pool = pool;
-    this.router = new AtomicInteger(session.anyRouter());
   }
 
   /// Returns a view that opens its sessions with different options.
@@ -81,61 +79,33 @@ public final class SqlClient {
   }
 
   SqlClient withTimeout(Duration newTimeout) {
-    return new SqlClient(session, newTimeout, SqlDeadline.eachWait(newTimeout), options, pool);
+    return new SqlClient(
+        session, newTimeout, SqlDeadline.eachWait(newTimeout), connector.options(), pool);
   }
 
   /// Returns a view whose statements have no client-side deadline, as with the default timeout. The
   /// client's timeout still applies to connecting and retrying.
   public SqlClient withoutDeadline() {
-    return new SqlClient(session, timeout, SqlDeadline.NONE, options, pool);
+    return new SqlClient(session, timeout, SqlDeadline.NONE, connector.options(), pool);
   }
 
   /// Opens a dedicated session, which the caller must close. Tries the routers in turn, within the
-  /// client's timeout.
+  /// client's timeout. The session is not part of the pool, whose idle sessions make way for it at
+  /// a connection limit.
   public SqlSession open() {
-    return open(session.nowNanos() + timeout.toNanos());
-  }
-
-  private SqlSession open(long until) {
-    for (int attempt = 0; ; attempt++) {
-      if (session.isClosed()) {
-        throw new HalcyonException(Session.CLOSED);
-      }
-      int tried = router.get();
-      SqlSession opened = new SqlSession(session.sql().open(tried), options, session::traceparent);
-      boolean usable = false;
+    long until = session.nowNanos() + timeout.toNanos();
+    int backoffs = 0;
+    while (true) {
       try {
-        var timer =
-            session.later(Duration.ofNanos(Math.max(1, until - session.nowNanos())), opened::close);
-        try {
-          opened.open();
-        } finally {
-          timer.cancel(false);
-        }
+        SqlSession opened = connector.open(backoffs, until);
         opened.deadline(limit);
-        usable = true;
         return opened;
       } catch (HalcyonException e) {
-        pauseOrGiveUp(e, tried, attempt, until);
-      } finally {
-        if (!usable) {
-          opened.close();
+        boolean evicted = e.failure() instanceof Failure.Overloaded && pool.evictOne(until);
+        if (!evicted && !(SqlConnector.isTransient(e.failure()) && pause(backoffs++, until))) {
+          throw e;
         }
       }
-    }
-  }
-
-  private void pauseOrGiveUp(HalcyonException failed, int tried, int attempt, long until) {
-    boolean passes =
-        failed.failure() instanceof Failure.Unavailable
-            || failed.failure() instanceof Failure.Overloaded
-            || failed.failure() instanceof Failure.DeadlineExceeded;
-    int routers = session.sql().routers();
-    router.compareAndSet(tried, (tried + 1) % routers);
-    // Try every router once before the first backoff.
-    long pause = attempt + 1 < routers ? 0 : session.retry().backoffNanos(attempt);
-    if (!passes || !session.pause(pause, until)) {
-      throw failed;
     }
   }
 
@@ -253,21 +223,23 @@ public final class SqlClient {
   /// @param until the deadline for connecting and retrying, in monotonic nanoseconds
   private <T> T pooled(SqlDeadline deadline, long until, Function<SqlSession, T> work) {
     for (int attempt = 0; ; attempt++) {
-      SqlSession taken = pool.take(options, deadline);
-      if (taken == null) {
-        deadline.requireTimeLeft();
-        taken = open(until);
-      }
+      deadline.requireTimeLeft();
+      SqlSession taken = pool.take(pool.enqueue(connector, until), deadline);
+      HalcyonException lost;
       try {
         taken.deadline(deadline);
         return work.apply(taken);
       } catch (HalcyonException e) {
         boolean undone = taken.isClosed() && e.failure() instanceof Failure.Unavailable;
-        if (!undone || !pause(attempt, until)) {
+        if (!undone) {
           throw e;
         }
+        lost = e;
       } finally {
         pool.putBack(taken);
+      }
+      if (!pause(attempt, until)) {
+        throw session.isClosed() ? new HalcyonException(Session.CLOSED, lost) : lost;
       }
     }
   }
@@ -277,7 +249,11 @@ public final class SqlClient {
     return session.pause(session.retry().backoffNanos(attempt), until);
   }
 
-  /// Closes the idle sessions.
+  SqlPool pool() {
+    return pool;
+  }
+
+  /// Closes the idle sessions, and fails the calls that wait for a session.
   void close() {
     pool.close();
   }

@@ -381,6 +381,11 @@ public final class SqlSession implements AutoCloseable {
     stream.close();
   }
 
+  /// Closes an idle session, and waits until the router has ended it, for at most the timeout.
+  void closeAndAwait(long timeoutNanos) {
+    stream.closeAndAwait(timeoutNanos);
+  }
+
   /// Commits and resets the session. If the transaction has failed, throws its error, because
   /// `COMMIT` would silently roll back.
   void commitAndReset() {

@@ -2,14 +2,18 @@ package io.halcyon.client;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.halcyon.core.failure.Failure;
 import io.halcyon.proto.v1.SqlDone;
 import io.halcyon.proto.v1.SqlEnd;
 import io.halcyon.proto.v1.SqlErrorDetail;
 import io.halcyon.proto.v1.SqlGrpc;
 import io.halcyon.proto.v1.SqlRequest;
 import io.halcyon.proto.v1.SqlResponse;
+import io.halcyon.rpc.Failures;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// A SQL service that records its requests. A text with "slow" runs until it is canceled, and one
 /// with "silent" is never answered.
@@ -22,9 +26,26 @@ final class FakeSql extends SqlGrpc.SqlImplBase {
 
   volatile String failing = "";
 
+  /// The role's connection limit.
+  volatile int sessionsMax = Integer.MAX_VALUE;
+
+  volatile boolean answersOpen = true;
+
+  final AtomicInteger sessions = new AtomicInteger();
+  final AtomicInteger refusals = new AtomicInteger();
+
   @Override
   public StreamObserver<SqlRequest> session(StreamObserver<SqlResponse> responses) {
-    ((ServerCallStreamObserver<SqlResponse>) responses).setOnCancelHandler(() -> {});
+    if (sessions.get() >= sessionsMax) {
+      refusals.incrementAndGet();
+      responses.onError(
+          Failures.exception(
+              new Failure.Overloaded("too many connections for role", Duration.ofMillis(500))));
+      return new Ignoring();
+    }
+    sessions.incrementAndGet();
+    var call = (ServerCallStreamObserver<SqlResponse>) responses;
+    call.setOnCancelHandler(sessions::decrementAndGet);
     return new StreamObserver<>() {
       private SqlRequest running = SqlRequest.getDefaultInstance();
       private boolean inTransaction;
@@ -37,6 +58,9 @@ final class FakeSql extends SqlGrpc.SqlImplBase {
           if (running.getExecute().getSql().contains("slow")) {
             end("57014");
           }
+          return;
+        }
+        if (request.hasOpen() && !answersOpen) {
           return;
         }
         running = request;
@@ -71,8 +95,20 @@ final class FakeSql extends SqlGrpc.SqlImplBase {
 
       @Override
       public void onCompleted() {
+        sessions.decrementAndGet();
         responses.onCompleted();
       }
     };
+  }
+
+  private static final class Ignoring implements StreamObserver<SqlRequest> {
+    @Override
+    public void onNext(SqlRequest request) {}
+
+    @Override
+    public void onError(Throwable thrown) {}
+
+    @Override
+    public void onCompleted() {}
   }
 }

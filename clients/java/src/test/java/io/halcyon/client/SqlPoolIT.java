@@ -5,11 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.testing.Eventually;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// The requests that pooled SQL calls make, and their deadlines.
+/// The requests that pooled SQL calls make, their wait for a session, and their deadlines.
 class SqlPoolIT {
   private final FakeSql router = new FakeSql();
 
@@ -45,6 +56,188 @@ class SqlPoolIT {
     sql.query("SELECT f()");
     sql.query("SELECT 1");
     assertThat(router.received).startsWith("OPEN", "SELECT f()", "DISCARD ALL", "OPEN", "SELECT 1");
+  }
+
+  @Test
+  void idleSessionsOfOtherOptionsMakeWayAtTheRolesLimit() {
+    router.sessionsMax = 3;
+    SqlClient sql = connected.client().sql();
+    for (int tenant = 0; tenant < 10; tenant++) {
+      sql.with(SqlOptions.DEFAULT.with("app.tenant", "t" + tenant)).query("SELECT 1");
+    }
+    try (SqlSession own = sql.open()) {
+      assertThat(own.query("SELECT 1")).isEmpty();
+    }
+  }
+
+  private HalcyonClient clientWith(SqlPoolConfig pool) {
+    return HalcyonClient.builder().addresses(connected.router().address()).sqlPool(pool).build();
+  }
+
+  /// Occupies a pooled session until the result is completed.
+  private static CompletableFuture<Void> occupy(SqlClient sql) {
+    CompletableFuture<Void> begun = new CompletableFuture<>();
+    CompletableFuture<Void> release = new CompletableFuture<>();
+    var _ =
+        CompletableFuture.runAsync(
+            () ->
+                sql.transact(_ -> {
+                  begun.complete(null);
+                  return release.thenApply(_ -> 0).join();
+                }),
+            Thread::startVirtualThread);
+    begun.orTimeout(30, TimeUnit.SECONDS).join();
+    return release;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void waitersAreServedInOrderWhateverTheirOptions(boolean atRolesLimit) throws Exception {
+    router.sessionsMax = 1;
+    try (HalcyonClient client =
+            clientWith(SqlPoolConfig.DEFAULT.sessionsMax(atRolesLimit ? 9 : 1));
+        var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      SqlClient sql = client.withTimeout(Duration.ofMinutes(1)).sql();
+      CompletableFuture<Void> release = occupy(sql);
+      List<String> texts = IntStream.range(0, 6).mapToObj(i -> "SELECT " + i).toList();
+      List<Future<?>> calls = new ArrayList<>();
+      for (String text : texts) {
+        SqlClient view = sql.with(SqlOptions.DEFAULT.with("app.tenant", "t" + calls.size() % 2));
+        calls.add(threads.submit(() -> view.query(text)));
+        Eventually.holds("it waits", () -> sql.pool().usage().waiting() == calls.size());
+      }
+      release.complete(null);
+      for (Future<?> call : calls) {
+        call.get();
+      }
+      List<String> ran = router.received.stream().filter(texts::contains).toList();
+      if (atRolesLimit) {
+        // A waiter that is trying a further slot can be overtaken.
+        assertThat(ran).containsExactlyInAnyOrderElementsOf(texts);
+      } else {
+        assertThat(ran).isEqualTo(texts);
+        assertThat(router.refusals).hasValue(0);
+      }
+    }
+  }
+
+  @Test
+  void manyCallersOfManyOptionsShareARolesFewSessions() throws Exception {
+    router.sessionsMax = 3;
+    SqlClient sql = connected.client().withTimeout(Duration.ofMinutes(1)).sql();
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      List<Callable<Long>> calls = new ArrayList<>();
+      for (int i = 0; i < 100; i++) {
+        SqlClient view = sql.with(SqlOptions.DEFAULT.with("app.tenant", "t" + i % 10));
+        calls.add(() -> view.update("UPDATE t"));
+      }
+      for (Future<Long> call : threads.invokeAll(calls)) {
+        call.get();
+      }
+    }
+    assertThat(router.received).filteredOn("UPDATE t"::equals).hasSize(100);
+    assertThat(sql.pool().usage().used()).isZero();
+  }
+
+  @Test
+  void thePoolGrowsAgainWhenTheLimitIsRaised() {
+    router.sessionsMax = 1;
+    SqlClient sql = connected.client().sql();
+    CompletableFuture<Void> release = occupy(sql);
+    SqlClient hasty = connected.client().withTimeout(Duration.ofMillis(200)).sql();
+    CompletableFuture<?> waiting =
+        CompletableFuture.runAsync(() -> sql.query("SELECT 1"), Thread::startVirtualThread);
+    Eventually.holds(
+        "it is refused", () -> router.refusals.get() > 1 && sql.pool().usage().waiting() == 1);
+    assertThatThrownBy(() -> hasty.query("SELECT 2")).hasMessage("too many connections for role");
+    router.sessionsMax = 2;
+    waiting.join();
+    release.complete(null);
+  }
+
+  @Test
+  void anExhaustedPoolSaysSoAndLeavesSessionsOfOnesOwnAlone() {
+    try (HalcyonClient client = clientWith(SqlPoolConfig.DEFAULT.sessionsMax(1))) {
+      CompletableFuture<Void> release = occupy(client.sql());
+      SqlClient hasty = client.withTimeout(Duration.ofMillis(50)).sql();
+      Failure failure = failureOf(() -> hasty.update("UPDATE t"));
+      assertThat(failure).isInstanceOf(Failure.Overloaded.class);
+      assertThat(failure.message()).contains("pool is exhausted", "its 1 sessions");
+      client.sql().open().close();
+      release.complete(null);
+      client.sql().query("SELECT 1");
+      assertThat(router.received).doesNotContain("UPDATE t");
+      assertThat(client.sql().pool().usage()).isEqualTo(new SqlPool.Usage(0, 1, 0, 1));
+    }
+  }
+
+  @Test
+  void noFailureLeaksASlot() {
+    try (HalcyonClient client = clientWith(SqlPoolConfig.DEFAULT.sessionsMax(1))) {
+      SqlClient sql = client.sql();
+      sql.query("SELECT 1");
+      assertThatThrownBy(() -> sql.with(SqlOptions.DEFAULT.in("\0")).query("SELECT 1"))
+          .isInstanceOf(SqlException.class);
+      assertThatThrownBy(() ->
+              sql.transact(session -> {
+                session.close();
+                throw new IllegalStateException();
+              }))
+          .isInstanceOf(IllegalStateException.class);
+      Thread.currentThread().interrupt();
+      assertThatThrownBy(() -> sql.query("SELECT silent")).hasMessageContaining("interrupted");
+      assertThat(Thread.interrupted()).isTrue();
+      assertThat(sql.pool().usage().used()).isZero();
+      assertThat(sql.query("SELECT 1")).isEmpty();
+    }
+  }
+
+  @Test
+  void closingTheClientFailsItsWaiters() {
+    CompletableFuture<Failure> waiting;
+    CompletableFuture<Void> release;
+    try (HalcyonClient client = clientWith(SqlPoolConfig.DEFAULT.sessionsMax(1))) {
+      SqlClient sql = client.sql();
+      release = occupy(sql);
+      waiting =
+          CompletableFuture.supplyAsync(
+              () -> failureOf(() -> sql.query("SELECT 1")), Thread::startVirtualThread);
+      Eventually.holds("it waits", () -> sql.pool().usage().waiting() == 1);
+    }
+    assertThat(waiting.join()).isEqualTo(Session.CLOSED);
+    release.complete(null);
+  }
+
+  @Test
+  void idleSessionsEndAfterTheirTimeout() {
+    try (HalcyonClient client =
+        clientWith(SqlPoolConfig.DEFAULT.idleTimeout(Duration.ofMillis(20)))) {
+      for (int round = 0; round < 2; round++) {
+        client.sql().query("SELECT 1");
+        Eventually.holds("the session ends", () -> router.sessions.get() == 0);
+      }
+      assertThat(client.sql().pool().usage()).isEqualTo(new SqlPool.Usage(0, 0, 0, 2));
+    }
+  }
+
+  @Test
+  void theDefaultPoolLetsAProgramHoldManySessions() {
+    SqlClient sql = connected.client().sql();
+    assertThat(nested(sql, 150)).isEqualTo(150);
+    assertThat(sql.pool().usage()).isEqualTo(new SqlPool.Usage(0, 64, 0, 150));
+  }
+
+  private static int nested(SqlClient sql, int depth) {
+    return depth == 0 ? 0 : sql.transact(_ -> 1 + nested(sql, depth - 1));
+  }
+
+  @Test
+  void aRouterThatOpensNoSessionIsNamed() {
+    router.answersOpen = false;
+    SqlClient sql = connected.client().withTimeout(Duration.ofMillis(100)).sql();
+    assertThatThrownBy(() -> sql.query("SELECT 1"))
+        .hasMessageContaining(connected.router().address() + " did not open a SQL session");
+    assertThatThrownBy(sql::open).hasMessageContaining("did not open a SQL session");
   }
 
   /// Returns SQL with a short timeout, whose session is already open.

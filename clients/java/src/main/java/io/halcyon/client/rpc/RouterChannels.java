@@ -40,6 +40,10 @@ public final class RouterChannels implements AutoCloseable {
     return addresses.size();
   }
 
+  String address(int router) {
+    return addresses.get(router);
+  }
+
   ManagedChannel channel(int router) {
     ManagedChannel known = channels.get(router);
     if (known != null) {

@@ -124,6 +124,27 @@ public final class SqlStream implements AutoCloseable {
     return !items.isEmpty();
   }
 
+  /// Asks the router to end the stream, waits until it has, and closes the stream in any case.
+  public void closeAndAwait(long timeoutNanos) {
+    long until = SystemClock.INSTANCE.monotonicNanos() + timeoutNanos;
+    try {
+      synchronized (lock) {
+        if (ended == null && call != null) {
+          call.onCompleted();
+        }
+        for (long left = timeoutNanos;
+            ended == null && left > 0;
+            left = until - SystemClock.INSTANCE.monotonicNanos()) {
+          TimeUnit.NANOSECONDS.timedWait(lock, left);
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      close();
+    }
+  }
+
   /// Cancels the stream. The router cancels the running statement and rolls back. Idempotent.
   @Override
   public void close() {

@@ -15,6 +15,10 @@ public final class SqlStreams {
     return channels.count();
   }
 
+  public String address(int router) {
+    return channels.address(router);
+  }
+
   /// Opens a stream to a router; returns at once.
   public SqlStream open(int router) {
     int generation = channels.generation(router);

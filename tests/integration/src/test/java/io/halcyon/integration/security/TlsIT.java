@@ -8,6 +8,8 @@ import io.halcyon.client.Feed;
 import io.halcyon.client.FeedSpec;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.SqlClient;
+import io.halcyon.client.SqlOptions;
+import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.rpc.tls.Login;
 import io.halcyon.rpc.tls.PemFiles;
@@ -26,6 +28,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -130,6 +134,64 @@ class TlsIT {
         HalcyonClient.builder().addresses(cluster.routerAddress()).tls(nobody).build()) {
       assertThatThrownBy(() -> stranger.get("greeting"))
           .hasMessageContaining("authentication required");
+    }
+  }
+
+  @Test
+  void aChangedPasswordIsRefusedByNameAndNeedsNoNewClient() throws IOException {
+    SqlClient admin = cluster.client().sql();
+    admin.update("CREATE USER erin PASSWORD 'first'; GRANT halcyon_kv TO erin");
+    AtomicReference<String> password = new AtomicReference<>("first");
+    Tls tls =
+        Tls.client(PemFiles.trusting(file("ca.crt")), () -> new Login("erin", password.get()));
+    try (HalcyonClient erin =
+        HalcyonClient.builder().addresses(cluster.routerAddress()).tls(tls).build()) {
+      Runnable write =
+          () ->
+              erin.transact(txn -> {
+                txn.put("erin", "1");
+                return 0;
+              });
+      write.run();
+      password.set("second");
+      assertThatThrownBy(write::run)
+          .isInstanceOfSatisfying(
+              HalcyonException.class,
+              e -> assertThat(e.failure()).isInstanceOf(Failure.Invalid.class))
+          .hasMessageContaining("login refused: password authentication failed");
+      admin.update("ALTER ROLE erin PASSWORD 'second'");
+      write.run();
+      assertThat(erin.sql().query("SELECT current_user").getFirst().getString(0)).isEqualTo("erin");
+    }
+  }
+
+  @Test
+  void aLoginSupplierThatThrowsIsNamed() throws IOException {
+    Tls tls =
+        Tls.client(
+            PemFiles.trusting(file("ca.crt")),
+            () -> {
+              throw new IllegalStateException("the vault is sealed");
+            });
+    try (HalcyonClient client =
+        HalcyonClient.builder().addresses(cluster.routerAddress()).tls(tls).build()) {
+      assertThatThrownBy(() -> client.put("a", "1")).hasMessageContaining("the vault is sealed");
+      assertThatThrownBy(() -> client.sql().query("SELECT 1"))
+          .hasMessageContaining("the vault is sealed");
+    }
+  }
+
+  @Test
+  void idleSessionsDoNotLockAClientOutOfItsConnectionLimit() throws IOException {
+    cluster.client().sql().update("CREATE USER frank PASSWORD 'f' CONNECTION LIMIT 2");
+    try (HalcyonClient frank = as("frank", "f")) {
+      IntStream.range(0, 40)
+          .parallel()
+          .forEach(tenant -> {
+            SqlClient sql = frank.sql().with(SqlOptions.DEFAULT.with("app.tenant", "t" + tenant));
+            assertThat(sql.query("SHOW app.tenant").getFirst().getString(0))
+                .isEqualTo("t" + tenant);
+          });
     }
   }
 
