@@ -113,6 +113,19 @@ public final class SqlRow {
     return getList(index(column), element);
   }
 
+  /// Returns the row as a record. Each component takes the column of its name or, if there is none,
+  /// the one that differs only in case and underscores, as `created_at` does from `createdAt`.
+  /// Other columns are ignored.
+  ///
+  /// @param type a record whose components have classes that [#get(int, Class)] takes, a `List` of
+  ///   such a class for an array, or an `Optional` of either. NULL becomes null or empty
+  /// @throws IllegalArgumentException for any other class, or if a component matches no column or
+  ///   several
+  /// @throws IllegalStateException if a value cannot be converted, or a primitive would be NULL
+  public <T extends Record> T as(Class<T> type) {
+    return RecordMapper.of(type).map(this);
+  }
+
   /// Returns a value as text; null for NULL.
   public @Nullable String getString(int column) {
     Object value = get(column);

@@ -186,6 +186,12 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
+  /// Runs a query, and returns all its rows as records; see [SqlRow#as].
+  public <T extends Record> List<T> query(
+      Class<T> type, String sql, @Nullable Object... parameters) {
+    return RecordMapper.of(type).mapAll(query(sql, parameters));
+  }
+
   /// Runs all statements in `sql`.
   ///
   /// @return the row count of the first statement
