@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// @param timeout the timeout of each call, including its retries; 1 ms to 1 hour
 /// @param connectionsPerRouter 1 to 64. More than 1 helps only if one router core is the
 ///   bottleneck, or if more than 2,048 key-value calls must be sent concurrently
-/// @param outstandingMax the maximum number of pipelined key-value calls and programs that are in
-///   flight or queued. Further calls fail with `Overloaded`. After a rejection, the queue is
-///   limited to the number of calls that may be in flight, until one second passes without a
-///   rejection
+/// @param outstandingMax the maximum number of pipelined key-value calls, programs and asynchronous
+///   SQL calls that are in flight or queued. Further calls fail with `Overloaded`. After a
+///   rejection, the queue is limited to the number of calls that may be in flight, until one second
+///   passes without a rejection
 /// @param eventLoops the number of event loop threads
 /// @param tls the TLS settings, or null for plaintext connections
 public record ClientConfig(

@@ -164,7 +164,7 @@ final class Session implements AutoCloseable {
 
   /// Admits a call and counts it until [#ended]. Returns the rejection, or null if the call is
   /// admitted.
-  private @Nullable HalcyonException enter() {
+  @Nullable HalcyonException enter() {
     if (closed.get()) {
       return new HalcyonException(CLOSED);
     }

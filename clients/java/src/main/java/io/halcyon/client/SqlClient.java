@@ -89,22 +89,36 @@ public final class SqlClient {
     return new SqlClient(session, timeout, SqlDeadline.NONE, connector.options(), pool);
   }
 
+  /// Returns the asynchronous API, with this view's options and timeout.
+  public AsyncSqlClient async() {
+    return new AsyncSqlClient(session, this);
+  }
+
   /// Opens a dedicated session, which the caller must close. Tries the routers in turn, within the
   /// client's timeout. The session is not part of the pool, whose idle sessions make way for it at
   /// a connection limit.
   public SqlSession open() {
     long until = session.nowNanos() + timeout.toNanos();
     int backoffs = 0;
+    HalcyonException earlier = null;
     while (true) {
       try {
         SqlSession opened = connector.open(backoffs, until);
         opened.deadline(limit);
         return opened;
       } catch (HalcyonException e) {
-        boolean evicted = e.failure() instanceof Failure.Overloaded && pool.evictOne(until);
-        if (!evicted && !(SqlConnector.isTransient(e.failure()) && pause(backoffs++, until))) {
+        if (!SqlConnector.isTransient(e.failure())) {
           throw e;
         }
+        if (until - session.nowNanos() <= 0) {
+          // The deadline has cut this attempt short, so an earlier one says more.
+          throw earlier == null ? e : earlier;
+        }
+        boolean evicted = e.failure() instanceof Failure.Overloaded && pool.evictOne(until);
+        if (!evicted && !session.pause(session.retry().backoffNanos(backoffs++), until)) {
+          throw e;
+        }
+        earlier = e;
       }
     }
   }
@@ -113,7 +127,14 @@ public final class SqlClient {
   ///
   /// @throws SqlException if the query fails, and in the cases listed for [#update]
   public List<SqlRow> query(String sql, @Nullable Object... parameters) {
-    return selfContained(sql, each -> each.query(sql, parameters));
+    return statementCall(sql, each -> each.query(sql, parameters)).run();
+  }
+
+  /// Runs a query and returns all its rows as records; see [SqlRow#as]. Rows are mapped after the
+  /// statement has committed, so use [#transact] if a failure to map them must undo its writes.
+  public <T extends Record> List<T> query(
+      Class<T> type, String sql, @Nullable Object... parameters) {
+    return RecordMapper.of(type).mapAll(query(sql, parameters));
   }
 
   /// Runs all statements in `sql`.
@@ -122,7 +143,7 @@ public final class SqlClient {
   /// @throws SqlException 25P01 if `sql` continues or ends a transaction that it did not begin;
   ///   25001 if it leaves a transaction open, which is then rolled back
   public long update(String sql, @Nullable Object... parameters) {
-    return selfContained(sql, each -> each.update(sql, parameters));
+    return statementCall(sql, each -> each.update(sql, parameters)).run();
   }
 
   /// Runs one statement once for each list of parameters, in order, with far fewer round trips than
@@ -137,18 +158,33 @@ public final class SqlClient {
   /// @return the row count of each execution
   /// @throws SqlException for the first execution that fails; see [SqlException#batchIndex]
   public long[] batch(String sql, List<? extends List<?>> parameters) {
-    SqlBatch batch = new SqlBatch(parameters);
-    return batch.isEmpty() ? new long[0] : transact(each -> each.batch(sql, batch));
+    return parameters.isEmpty() ? new long[0] : batchCall(sql, parameters).run();
   }
 
-  private <T> T selfContained(String sql, Function<SqlSession, T> call) {
+  SqlCall<long[]> batchCall(String sql, List<? extends List<?>> parameters) {
+    SqlBatch batch = new SqlBatch(parameters);
+    return transactCall(each -> each.batch(sql, batch));
+  }
+
+  <T> SqlCall<T> statementCall(String sql, Function<SqlSession, T> call) {
+    return selfContained(sql, limit.started(), call);
+  }
+
+  /// Like [#statementCall], with a deadline for each wait instead of the whole call.
+  <T> SqlCall<T> streamingCall(String sql, Function<SqlSession, T> call) {
+    return selfContained(sql, limit, call);
+  }
+
+  private <T> SqlCall<T> selfContained(
+      String sql, SqlDeadline deadline, Function<SqlSession, T> call) {
     if (SqlText.needsOpenTransaction(sql)) {
       throw SqlException.of(
           SqlState.NO_ACTIVE_SQL_TRANSACTION, "there is no transaction in progress" + USE_INSTEAD);
     }
-    return pooled(
-        limit.started(),
-        session.nowNanos() + timeout.toNanos(),
+    return new SqlCall<>(
+        source(),
+        deadline,
+        false,
         each -> {
           each.resetAfterNext();
           T result = call.apply(each);
@@ -177,20 +213,15 @@ public final class SqlClient {
   /// @throws HalcyonException with `Ambiguous` if the connection broke during the commit, or if the
   ///   body failed in a retryable way after it ended the transaction itself
   public <T> T transact(Function<SqlSession, T> body) {
-    SqlDeadline deadline = limit.started();
-    long until = session.nowNanos() + timeout.toNanos();
-    for (int attempt = 0; ; attempt++) {
-      try {
-        return pooled(
-            deadline,
-            deadline.isSet() ? until : session.nowNanos() + timeout.toNanos(),
-            each -> attempt(each, body));
-      } catch (SqlException e) {
-        if (!e.isRetryable() || !pause(attempt, until)) {
-          throw e;
-        }
-      }
-    }
+    return transactCall(body).run();
+  }
+
+  <T> SqlCall<T> transactCall(Function<SqlSession, T> body) {
+    return new SqlCall<>(source(), limit.started(), true, each -> attempt(each, body));
+  }
+
+  private SqlCall.Source source() {
+    return new SqlCall.Source(session, pool, connector, timeout);
   }
 
   private static <T> T attempt(SqlSession each, Function<SqlSession, T> body) {
@@ -215,38 +246,6 @@ public final class SqlClient {
                 + " retried; use open() to control transactions: "
                 + cause.getMessage()),
         cause);
-  }
-
-  /// Runs `work` in a pooled session. Retries in another session if the first one closed before
-  /// anything was applied.
-  ///
-  /// @param until the deadline for connecting and retrying, in monotonic nanoseconds
-  private <T> T pooled(SqlDeadline deadline, long until, Function<SqlSession, T> work) {
-    for (int attempt = 0; ; attempt++) {
-      deadline.requireTimeLeft();
-      SqlSession taken = pool.take(pool.enqueue(connector, until), deadline);
-      HalcyonException lost;
-      try {
-        taken.deadline(deadline);
-        return work.apply(taken);
-      } catch (HalcyonException e) {
-        boolean undone = taken.isClosed() && e.failure() instanceof Failure.Unavailable;
-        if (!undone) {
-          throw e;
-        }
-        lost = e;
-      } finally {
-        pool.putBack(taken);
-      }
-      if (!pause(attempt, until)) {
-        throw session.isClosed() ? new HalcyonException(Session.CLOSED, lost) : lost;
-      }
-    }
-  }
-
-  /// Backs off before a retry. Returns false if the call must not be retried.
-  private boolean pause(int attempt, long until) {
-    return session.pause(session.retry().backoffNanos(attempt), until);
   }
 
   SqlPool pool() {

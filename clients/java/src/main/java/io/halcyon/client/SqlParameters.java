@@ -66,8 +66,20 @@ final class SqlParameters {
 
   private SqlParameters() {}
 
+  /// Returns immutable values that [#of] converts as it would the given ones now.
+  static Object[] encoded(@Nullable Object[] values) {
+    Object[] encoded = new Object[values.length];
+    for (int i = 0; i < values.length; i++) {
+      encoded[i] = of(values[i]);
+    }
+    return encoded;
+  }
+
   /// @throws IllegalArgumentException if the value's class has no SQL type
   static SqlParameter of(@Nullable Object value) {
+    if (value instanceof SqlParameter encoded) {
+      return encoded;
+    }
     if (value == null) {
       return SqlParameter.getDefaultInstance();
     }

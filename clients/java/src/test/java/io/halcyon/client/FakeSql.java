@@ -7,6 +7,7 @@ import io.halcyon.proto.v1.SqlDone;
 import io.halcyon.proto.v1.SqlEnd;
 import io.halcyon.proto.v1.SqlErrorDetail;
 import io.halcyon.proto.v1.SqlGrpc;
+import io.halcyon.proto.v1.SqlParameter;
 import io.halcyon.proto.v1.SqlRequest;
 import io.halcyon.proto.v1.SqlResponse;
 import io.halcyon.rpc.Failures;
@@ -16,7 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// A SQL service that records its requests. A text with "slow" runs until it is canceled, and one
-/// with "silent" is never answered.
+/// with "silent" is never answered. One that starts with "SELECT n" returns the rows 1, 2 and 3.
 final class FakeSql extends SqlGrpc.SqlImplBase {
   /// The texts, and the kinds of other requests.
   final List<String> received = new CopyOnWriteArrayList<>();
@@ -29,8 +30,15 @@ final class FakeSql extends SqlGrpc.SqlImplBase {
   /// The role's connection limit.
   volatile int sessionsMax = Integer.MAX_VALUE;
 
+  volatile Failure refusal =
+      new Failure.Overloaded("too many connections for role", Duration.ofMillis(500));
+
   volatile boolean answersOpen = true;
 
+  /// How many more texts with "lost" break their session.
+  final AtomicInteger losses = new AtomicInteger();
+
+  final List<SqlParameter> parameters = new CopyOnWriteArrayList<>();
   final AtomicInteger sessions = new AtomicInteger();
   final AtomicInteger refusals = new AtomicInteger();
 
@@ -38,9 +46,7 @@ final class FakeSql extends SqlGrpc.SqlImplBase {
   public StreamObserver<SqlRequest> session(StreamObserver<SqlResponse> responses) {
     if (sessions.get() >= sessionsMax) {
       refusals.incrementAndGet();
-      responses.onError(
-          Failures.exception(
-              new Failure.Overloaded("too many connections for role", Duration.ofMillis(500))));
+      responses.onError(Failures.exception(refusal));
       return new Ignoring();
     }
     sessions.incrementAndGet();
@@ -54,6 +60,7 @@ final class FakeSql extends SqlGrpc.SqlImplBase {
       public void onNext(SqlRequest request) {
         String sql = request.getExecute().getSql();
         received.add(request.hasExecute() ? sql : request.getKindCase().name());
+        parameters.addAll(request.getExecute().getParametersList());
         if (request.hasCancel()) {
           if (running.getExecute().getSql().contains("slow")) {
             end("57014");
@@ -68,8 +75,25 @@ final class FakeSql extends SqlGrpc.SqlImplBase {
         if (sql.contains("COMMIT")) {
           send(SqlResponse.newBuilder().setDone(SqlDone.newBuilder().setTag("COMMIT")));
         }
-        if (!sql.contains("slow") && !sql.contains("silent")) {
+        if (sql.startsWith("SELECT n")) {
+          sendRows();
+        }
+        if (sql.contains("lost") && losses.getAndDecrement() > 0) {
+          sessions.decrementAndGet();
+          responses.onError(Failures.exception(new Failure.Unavailable("the router is gone")));
+        } else if (!sql.contains("slow") && !sql.contains("silent")) {
           end(request.hasExecute() && sql.equals(failing) ? "57014" : "");
+        }
+      }
+
+      private void sendRows() {
+        SqlResponse.Builder columns = SqlResponse.newBuilder();
+        columns.getColumnsBuilder().addColumnsBuilder().setName("n");
+        send(columns);
+        for (int n = 1; n <= 3; n++) {
+          SqlResponse.Builder rows = SqlResponse.newBuilder();
+          rows.getRowsBuilder().setCount(1).addColumnsBuilder().getIntegersBuilder().addValues(n);
+          send(rows);
         }
       }
 

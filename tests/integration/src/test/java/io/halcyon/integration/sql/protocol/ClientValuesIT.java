@@ -19,6 +19,7 @@ import io.halcyon.client.Write;
 import io.halcyon.client.WriteOptions;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.testkit.SharedCluster;
 import java.time.DayOfWeek;
 import java.time.Duration;
@@ -27,7 +28,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Flow;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -45,6 +49,49 @@ class ClientValuesIT {
     public String label() {
       return name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
+  }
+
+  private record Reading(int n, Instant takenAt, Mood mood, Optional<Double> value) {}
+
+  @Test
+  void aStreamOfRecordsHoldsTheQueryBackUntilItIsCanceled() {
+    List<Reading> readings = new CopyOnWriteArrayList<>();
+    CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
+    sql.async().stream(
+            Reading.class,
+            "SELECT n, $1 AS taken_at, 'so so' AS mood, NULL::real AS value, repeat('x', 10000)"
+                + " FROM generate_series(1, 1000000) n",
+            Instant.EPOCH)
+        .subscribe(
+            new Flow.Subscriber<Reading>() {
+              @Override
+              public void onSubscribe(Flow.Subscription given) {
+                given.request(2);
+                subscription.complete(given);
+              }
+
+              @Override
+              public void onNext(Reading reading) {
+                readings.add(reading);
+              }
+
+              @Override
+              public void onError(Throwable thrown) {}
+
+              @Override
+              public void onComplete() {}
+            });
+    String running =
+        "SELECT 1 FROM pg_stat_activity WHERE state = 'active' AND query LIKE 'SELECT n, %'";
+
+    Eventually.holds("two rows arrive", () -> readings.size() == 2);
+    assertThat(sql.async().query(running).join()).hasSize(1);
+    subscription.join().cancel();
+    Eventually.holds("the query ends", () -> sql.query(running).isEmpty());
+    assertThat(readings)
+        .containsExactly(
+            new Reading(1, Instant.EPOCH, Mood.SO_SO, Optional.empty()),
+            new Reading(2, Instant.EPOCH, Mood.SO_SO, Optional.empty()));
   }
 
   @Test

@@ -1,0 +1,191 @@
+package io.halcyon.client;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.rpc.Threads;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The retry loop of one pooled SQL call. It runs on the caller's thread, or on a new one that
+/// starts when the call's turn in the pool has come.
+///
+/// Used once. Any thread may call [#cancel].
+final class SqlCall<T> {
+  private static final Failure CANCELED = new Failure.Unavailable("the call was canceled");
+
+  /// Where the calls of one view get their sessions.
+  ///
+  /// @param timeout bounds the wait for a session, and retrying
+  record Source(Session session, SqlPool pool, SqlConnector connector, Duration timeout) {}
+
+  private final Source source;
+  private final Session session;
+  private final SqlPool pool;
+  private final SqlDeadline deadline;
+  private final long until;
+  private final boolean retriesConflicts;
+  private final Function<SqlSession, T> work;
+
+  private volatile SqlPool.@Nullable Waiter waiter;
+  private volatile boolean repeatable = true;
+
+  @GuardedBy("this")
+  private @Nullable SqlSession running;
+
+  @GuardedBy("this")
+  private boolean canceled;
+
+  /// @param retriesConflicts whether `work` runs again after a serialization failure or deadlock
+  SqlCall(
+      Source source, SqlDeadline deadline, boolean retriesConflicts, Function<SqlSession, T> work) {
+    this.source = source;
+    this.session = source.session();
+    this.pool = source.pool();
+    this.deadline = deadline;
+    this.until = afterTimeout();
+    this.retriesConflicts = retriesConflicts;
+    this.work = work;
+  }
+
+  private long afterTimeout() {
+    return session.nowNanos() + source.timeout().toNanos();
+  }
+
+  T run() {
+    return run(enqueue(until));
+  }
+
+  /// Like [#run()], without blocking. Canceling the future cancels the call.
+  CompletableFuture<T> start() {
+    CompletableFuture<T> future = new CompletableFuture<>();
+    Runnable task = session.inCallersTrace(() -> runInto(future, Objects.requireNonNull(waiter)));
+    HalcyonException refused = session.enter();
+    if (refused != null) {
+      return CompletableFuture.failedFuture(refused);
+    }
+    SqlPool.Waiter first = enqueue(until);
+    CompletableFuture<?> turn = first.turn();
+    if (!turn.isDone()) {
+      session.within(Duration.ofNanos(until - session.nowNanos()), turn, () -> pool.expire(first));
+    }
+    var unused =
+        turn.thenRun(() -> Threads.start("halcyon-sql", task))
+            .whenComplete((started, thrown) -> {
+              if (thrown != null) {
+                session.ended();
+                future.completeExceptionally(Objects.requireNonNullElse(thrown.getCause(), thrown));
+              }
+            });
+    unused =
+        future.handle((result, thrown) -> {
+          if (future.isCancelled()) {
+            cancel();
+          }
+          return null;
+        });
+    return future;
+  }
+
+  private void runInto(CompletableFuture<T> future, SqlPool.Waiter first) {
+    T result;
+    try {
+      result = run(first);
+    } catch (Throwable thrown) {
+      session.ended();
+      future.completeExceptionally(thrown);
+      return;
+    }
+    session.ended();
+    future.complete(result);
+  }
+
+  private SqlPool.Waiter enqueue(long waitUntil) {
+    SqlPool.Waiter queued = pool.enqueue(source.connector(), waitUntil);
+    waiter = queued;
+    return queued;
+  }
+
+  private T run(SqlPool.Waiter first) {
+    SqlPool.Waiter next = first;
+    long connectUntil = until;
+    for (int conflicts = 0; ; conflicts++) {
+      try {
+        return pooled(next, connectUntil);
+      } catch (SqlException e) {
+        if (!retriesConflicts || !e.isRetryable() || !pause(conflicts, until)) {
+          throw e;
+        }
+      }
+      connectUntil = deadline.isSet() ? until : afterTimeout();
+      next = enqueue(connectUntil);
+    }
+  }
+
+  /// Runs the work in a pooled session. Retries in another session if the first one closed before
+  /// anything was applied.
+  private T pooled(SqlPool.Waiter first, long connectUntil) {
+    SqlPool.Waiter next = first;
+    for (int attempt = 0; ; attempt++) {
+      SqlSession taken = pool.take(next, deadline);
+      HalcyonException lost;
+      try {
+        begin(taken);
+        return work.apply(taken);
+      } catch (HalcyonException e) {
+        boolean undone = taken.isClosed() && e.failure() instanceof Failure.Unavailable;
+        if (!undone) {
+          throw e;
+        }
+        lost = e;
+      } finally {
+        end();
+        pool.putBack(taken);
+      }
+      if (!pause(attempt, connectUntil)) {
+        throw session.isClosed() ? new HalcyonException(Session.CLOSED, lost) : lost;
+      }
+      next = enqueue(connectUntil);
+    }
+  }
+
+  private synchronized void begin(SqlSession taken) {
+    if (canceled) {
+      throw new HalcyonException(CANCELED);
+    }
+    running = taken;
+    taken.deadline(deadline);
+  }
+
+  private synchronized void end() {
+    running = null;
+  }
+
+  /// Backs off before a retry. Returns false if the call must not be retried.
+  private boolean pause(int attempt, long retryUntil) {
+    return repeatable && session.pause(session.retry().backoffNanos(attempt), retryUntil);
+  }
+
+  /// Prevents retries, because the application has seen a part of the result.
+  void forbidRetries() {
+    repeatable = false;
+  }
+
+  /// Ends the call's wait, or closes its session, whose statement the router then cancels.
+  void cancel() {
+    forbidRetries();
+    synchronized (this) {
+      canceled = true;
+      if (running != null) {
+        running.close();
+      }
+    }
+    SqlPool.Waiter queued = waiter;
+    if (queued != null) {
+      pool.withdraw(queued, CANCELED);
+    }
+  }
+}
