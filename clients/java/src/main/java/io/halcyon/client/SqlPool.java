@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// 3. the slot of the least recently used idle session, which it closes first.
 ///
 /// If the routers open no session, as at a role's connection limit, the caller returns to its place
-/// in the queue, and the pool treats itself as full. After each backoff one caller may try a
-/// further slot, and its success lifts that limit.
+/// in the queue, and the pool stops growing. After each backoff one caller may try a further slot,
+/// and its success lifts that limit.
 ///
 /// Thread-safe. The lock is never held while waiting for a router.
 final class SqlPool {
@@ -140,10 +140,16 @@ final class SqlPool {
   private void queue(Waiter waiter) {
     if (closed) {
       waiter.grant.completeExceptionally(new HalcyonException(Session.CLOSED));
-    } else {
-      waiters.add(waiter);
-      serve();
+      return;
     }
+    // If a session is idle, the first caller in the queue can neither use nor evict it.
+    Grant reuse = takeIdle(waiter.connector.options());
+    if (reuse == null) {
+      waiters.add(waiter);
+    } else {
+      waiter.grant.complete(reuse);
+    }
+    serve();
   }
 
   private synchronized void serve() {
@@ -159,7 +165,7 @@ final class SqlPool {
   }
 
   @GuardedBy("this")
-  private @Nullable Grant grantFor(SqlOptions options) {
+  private @Nullable Grant takeIdle(SqlOptions options) {
     for (Iterator<Idle> each = idle.iterator(); each.hasNext(); ) {
       SqlSession candidate = each.next().session();
       if (candidate.options().equals(options)) {
@@ -167,8 +173,17 @@ final class SqlPool {
         return new Grant.Reuse(candidate);
       }
     }
+    return null;
+  }
+
+  @GuardedBy("this")
+  private @Nullable Grant grantFor(SqlOptions options) {
+    Grant reuse = takeIdle(options);
+    if (reuse != null) {
+      return reuse;
+    }
     boolean free = slots < config.sessionsMax() && routersMayAccept();
-    if (opening >= OPENING_MAX || (!free && idle.isEmpty())) {
+    if (opening >= OPENING_MAX || !(free || evictionHelps())) {
       return null;
     }
     opening++;
@@ -177,6 +192,13 @@ final class SqlPool {
       return new Grant.Open(null);
     }
     return new Grant.Open(idle.removeLast().session());
+  }
+
+  /// During an outage it does not, and the idle sessions may still serve other callers.
+  @GuardedBy("this")
+  private boolean evictionHelps() {
+    boolean atRoutersLimit = limit != null && limit.failure() instanceof Failure.Overloaded;
+    return !idle.isEmpty() && (slots >= config.sessionsMax() || atRoutersLimit);
   }
 
   @GuardedBy("this")

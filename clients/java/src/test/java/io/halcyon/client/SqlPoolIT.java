@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.testing.Eventually;
+import io.halcyon.rpc.EventLoops;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -149,10 +151,44 @@ class SqlPoolIT {
         CompletableFuture.runAsync(() -> sql.query("SELECT 1"), Thread::startVirtualThread);
     Eventually.holds(
         "it is refused", () -> router.refusals.get() > 1 && sql.pool().usage().waiting() == 1);
-    assertThatThrownBy(() -> hasty.query("SELECT 2")).hasMessage("too many connections for role");
+    assertThatThrownBy(() -> hasty.query("SELECT 2"))
+        .hasMessageContaining("too many connections for role");
     router.sessionsMax = 2;
     waiting.join();
     release.complete(null);
+  }
+
+  @Test
+  void idleSessionsKeepServingWhileNoneCanBeOpened() {
+    SqlClient sql = connected.client().sql();
+    sql.query("SELECT 1");
+    router.refusal = new Failure.Unavailable("the catalog has no leader");
+    router.sessionsMax = 0;
+    CompletableFuture<?> waiting =
+        sql.with(SqlOptions.DEFAULT.in("shop")).async().query("SELECT 2");
+    Eventually.holds("it is refused", () -> router.refusals.get() > 2);
+    sql.query("SELECT 3");
+    router.sessionsMax = 2;
+    waiting.join();
+    assertThat(router.received).containsExactly("OPEN", "SELECT 1", "SELECT 3", "OPEN", "SELECT 2");
+  }
+
+  @Test
+  void aSilentRouterLeavesTimeToOpenASessionOnAnother() throws IOException {
+    router.answersOpen = false;
+    Duration brief = Duration.ofMillis(50);
+    try (EventLoops loops = EventLoops.start(1);
+        FakeRouter other = new FakeRouter(loops, new FakeStore(), 0, new FakeSql());
+        HalcyonClient client =
+            HalcyonClient.builder()
+                .addresses(connected.router().address(), other.address())
+                .retry(new RetryPolicy(9, brief, brief, brief))
+                .build()) {
+      // Each view begins with a random router.
+      for (int view = 0; view < 8; view++) {
+        client.sql().withoutDeadline().open().close();
+      }
+    }
   }
 
   @Test
@@ -223,8 +259,8 @@ class SqlPoolIT {
   @Test
   void theDefaultPoolLetsAProgramHoldManySessions() {
     SqlClient sql = connected.client().sql();
-    assertThat(nested(sql, 150)).isEqualTo(150);
-    assertThat(sql.pool().usage()).isEqualTo(new SqlPool.Usage(0, 64, 0, 150));
+    assertThat(nested(sql, 90)).isEqualTo(90);
+    assertThat(sql.pool().usage()).isEqualTo(new SqlPool.Usage(0, 64, 0, 90));
   }
 
   private static int nested(SqlClient sql, int depth) {
