@@ -356,6 +356,7 @@ final class ClientStreams {
   /// Forwards one stream's callbacks to the event loop. Nearly all of them already run there.
   private final class StreamListener extends ClientCall.Listener<byte[]> {
     private final ClientCall<byte[], byte[]> attempt;
+    private volatile boolean hasHeaders;
 
     StreamListener(ClientCall<byte[], byte[]> attempt) {
       this.attempt = attempt;
@@ -368,6 +369,7 @@ final class ClientStreams {
 
     @Override
     public void onHeaders(Metadata headers) {
+      hasHeaders = true;
       onLoop(() -> accepted(attempt));
     }
 
@@ -386,7 +388,7 @@ final class ClientStreams {
       if (Bugs.isBug(failure)) {
         // Only the operations that may have met the bug are not retried.
         onLoop(() -> outstanding.failSentOn(attempt, failure, true));
-      } else if (Failures.neverStarted(status, trailers)) {
+      } else if (!hasHeaders && Failures.neverStarted(status, trailers)) {
         onLoop(() -> outstanding.failSentOn(attempt, failure, false));
       }
       switch (status.getCode()) {

@@ -3,6 +3,7 @@ package io.halcyon.router.watch;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.load.Backoff;
 import io.halcyon.proto.internal.v1.WatchShardRequest;
+import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.LoopTimer;
@@ -362,7 +363,7 @@ public final class Watch {
       case Failure.Unsupported f -> fail(f);
       case Failure.Internal f when Bugs.isBug(f) -> fail(f);
       // The client retries, and can name the shard's limit if it gives up.
-      case Failure.Overloaded f when !opened && hasRetryingClient() -> fail(f);
+      case Failure.Overloaded f when !opened && sink.purpose() == Purpose.CLIENT_WATCH -> fail(f);
       case Failure.Unavailable _,
           Failure.Blocked _,
           Failure.Overloaded _,
@@ -378,11 +379,6 @@ public final class Watch {
         reopenLater(lane);
       }
     }
-  }
-
-  private boolean hasRetryingClient() {
-    return sink.purpose() == WatchShardRequest.Purpose.CLIENT_WATCH
-        || sink.purpose() == WatchShardRequest.Purpose.OBSERVATION;
   }
 
   private void reopenLater(Lane lane) {
