@@ -20,6 +20,8 @@
     <dependency><groupId>io.halcyon</groupId><artifactId>proto</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>rpc</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <!-- Only for ClientMetrics. Applications bring their own version, so it is not shaded. -->
+    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>core</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>

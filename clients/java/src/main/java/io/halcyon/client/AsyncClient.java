@@ -295,7 +295,9 @@ public final class AsyncClient {
   }
 
   private <Q, R, T> CompletableFuture<T> submitUnary(UnaryCall<Q, R, T> call) {
-    return session.submitUnary(call, timeout);
+    return session
+        .observers()
+        .start(CallObservers.Kind.KV, () -> session.submitUnary(call, timeout));
   }
 
   private <T> CompletableFuture<T> submitWrite(Function<RequestId, Request<T>> encoder) {
@@ -303,7 +305,7 @@ public final class AsyncClient {
   }
 
   private <T> CompletableFuture<T> submit(Supplier<Request<T>> encoder) {
-    return session.submit(encoder, timeout);
+    return session.observers().start(CallObservers.Kind.KV, () -> session.submit(encoder, timeout));
   }
 
   /// Waits for a write. An interrupt fails with `Ambiguous`, because the write may have been

@@ -85,6 +85,10 @@ public final class HalcyonClient implements AutoCloseable {
         session, async.withTimeout(timeout), sql.withTimeout(timeout), calls.withTimeout(timeout));
   }
 
+  CallObservers observers() {
+    return session.observers();
+  }
+
   /// Returns the asynchronous API, with this client's timeout.
   public AsyncClient async() {
     return async;

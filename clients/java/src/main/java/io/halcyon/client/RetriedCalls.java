@@ -57,6 +57,10 @@ final class RetriedCalls {
   }
 
   <Q, R, T> T write(UnaryCall<Q, R, T> call) {
+    return session.observers().run(CallObservers.Kind.KV, () -> decoded(call));
+  }
+
+  private <Q, R, T> T decoded(UnaryCall<Q, R, T> call) {
     R response =
         call.kind() == UnaryCall.Kind.BULK_WRITE
             ? bulk(call.method(), call.request(), true)

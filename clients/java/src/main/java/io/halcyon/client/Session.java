@@ -62,6 +62,7 @@ final class Session implements AutoCloseable {
   private final long id = Randomness.identity();
   private final AtomicLong sequence = new AtomicLong();
   private final CallLimit limit;
+  private final CallObservers observers = new CallObservers();
   private final HalcyonException tooMany;
   private final Set<Call> pausing = ConcurrentHashMap.newKeySet();
   private final Set<ReconnectingStream<?>> openStreams = ConcurrentHashMap.newKeySet();
@@ -216,6 +217,10 @@ final class Session implements AutoCloseable {
     if (pausing.remove(call)) {
       call.abandon(CLOSED);
     }
+  }
+
+  CallObservers observers() {
+    return observers;
   }
 
   CallWindow window() {

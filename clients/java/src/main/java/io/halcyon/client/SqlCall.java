@@ -6,6 +6,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.rpc.Threads;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -32,12 +33,10 @@ final class SqlCall<T> {
 
   private volatile SqlPool.@Nullable Waiter waiter;
   private volatile boolean repeatable = true;
+  private volatile boolean canceled;
 
   @GuardedBy("this")
   private @Nullable SqlSession running;
-
-  @GuardedBy("this")
-  private boolean canceled;
 
   /// @param retriesConflicts whether `work` runs again after a serialization failure or deadlock
   SqlCall(
@@ -56,11 +55,15 @@ final class SqlCall<T> {
   }
 
   T run() {
-    return run(enqueue(until));
+    return session.observers().run(CallObservers.Kind.SQL, () -> run(enqueue(until)));
   }
 
   /// Like [#run()], without blocking. Canceling the future cancels the call.
   CompletableFuture<T> start() {
+    return session.observers().start(CallObservers.Kind.SQL, this::submit);
+  }
+
+  private CompletableFuture<T> submit() {
     CompletableFuture<T> future = new CompletableFuture<>();
     Runnable task = session.inCallersTrace(() -> runInto(future, Objects.requireNonNull(waiter)));
     HalcyonException refused = session.enter();
@@ -72,22 +75,24 @@ final class SqlCall<T> {
     if (!turn.isDone()) {
       session.within(Duration.ofNanos(until - session.nowNanos()), turn, () -> pool.expire(first));
     }
-    var unused =
+    var ignored =
         turn.thenRun(() -> Threads.start("halcyon-sql", task))
             .whenComplete((started, thrown) -> {
               if (thrown != null) {
-                session.ended();
-                future.completeExceptionally(Objects.requireNonNullElse(thrown.getCause(), thrown));
+                fail(future, Objects.requireNonNullElse(thrown.getCause(), thrown));
               }
             });
-    unused =
-        future.handle((result, thrown) -> {
+    cancelWith(future);
+    return future;
+  }
+
+  private void cancelWith(CompletableFuture<T> future) {
+    var ignored =
+        future.whenComplete((result, thrown) -> {
           if (future.isCancelled()) {
             cancel();
           }
-          return null;
         });
-    return future;
   }
 
   private void runInto(CompletableFuture<T> future, SqlPool.Waiter first) {
@@ -95,12 +100,16 @@ final class SqlCall<T> {
     try {
       result = run(first);
     } catch (Throwable thrown) {
-      session.ended();
-      future.completeExceptionally(thrown);
+      fail(future, thrown);
       return;
     }
     session.ended();
     future.complete(result);
+  }
+
+  private void fail(CompletableFuture<T> future, Throwable thrown) {
+    session.ended();
+    future.completeExceptionally(canceled ? new CancellationException() : thrown);
   }
 
   private SqlPool.Waiter enqueue(long waitUntil) {

@@ -64,6 +64,10 @@ final class TransactRun<T> {
   }
 
   T run() {
+    return session.observers().run(CallObservers.Kind.TRANSACTION, this::untilDone);
+  }
+
+  private T untilDone() {
     while (true) {
       Ending<T> ending = open ? statusThenSession() : session();
       if (ending instanceof Ending.Done<T> done) {

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.tls.Login;
 import io.halcyon.rpc.tls.Tls;
+import io.micrometer.common.util.StringUtils;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.URL;
@@ -65,9 +68,7 @@ class PackagedClientCheck {
 
   @Test
   void theJarWorksWithNothingButSlf4j() throws Exception {
-    URL[] classPath = {
-      JAR.toUri().toURL(), Logger.class.getProtectionDomain().getCodeSource().getLocation()
-    };
+    URL[] classPath = {JAR.toUri().toURL(), jarOf(Logger.class)};
     try (EventLoops loops = EventLoops.start(1);
         FakeRouter router = new FakeRouter(loops, new FakeStore());
         URLClassLoader loader =
@@ -77,6 +78,10 @@ class PackagedClientCheck {
       try (var client =
           (AutoCloseable) type.getMethod("connect", String[].class).invoke(null, addresses)) {
         type.getMethod("put", String.class, String.class).invoke(client, "greeting", "hello");
+      }
+      // Frameworks inspect these by reflection, which must not need Micrometer.
+      for (Class<?> api : List.of(HalcyonClient.class, ClientBuilder.class, SqlClient.class)) {
+        assertThat(loader.loadClass(api.getName()).getDeclaredMethods()).isNotEmpty();
       }
       // These name types of gRPC and Netty that are absent, and must load all the same.
       for (Class<?> shared : List.of(Tls.class, Login.class)) {
@@ -88,13 +93,45 @@ class PackagedClientCheck {
     }
   }
 
+  @Test
+  void theJarReportsToTheApplicationsMicrometer() throws Exception {
+    URL[] classPath = {
+      JAR.toUri().toURL(), jarOf(Logger.class), jarOf(MeterRegistry.class), jarOf(StringUtils.class)
+    };
+    try (EventLoops loops = EventLoops.start(1);
+        FakeRouter router = new FakeRouter(loops, new FakeStore());
+        URLClassLoader loader =
+            new URLClassLoader(classPath, ClassLoader.getPlatformClassLoader())) {
+      Class<?> type = loader.loadClass(HalcyonClient.class.getName());
+      Class<?> metrics = loader.loadClass(ClientMetrics.class.getName());
+      Object registry =
+          loader.loadClass(SimpleMeterRegistry.class.getName()).getConstructor().newInstance();
+      Object addresses = new String[] {router.address()};
+      try (var client =
+          (AutoCloseable) type.getMethod("connect", String[].class).invoke(null, addresses)) {
+        metrics
+            .getMethod("bindTo", loader.loadClass(MeterRegistry.class.getName()))
+            .invoke(
+                metrics.getConstructor(type, String[].class).newInstance(client, new String[0]),
+                registry);
+        assertThat(registry.getClass().getMethod("getMetersAsString").invoke(registry))
+            .asString()
+            .contains("halcyon.client.sql.sessions");
+      }
+    }
+  }
+
+  private static URL jarOf(Class<?> type) {
+    return type.getProtectionDomain().getCodeSource().getLocation();
+  }
+
   private static List<String> dependencies(String pom) throws Exception {
     NodeList names =
         (NodeList)
             XPathFactory.newInstance()
                 .newXPath()
                 .evaluate(
-                    "/project/dependencies/dependency[not(scope = 'test')]/artifactId",
+                    "/project/dependencies/dependency[not(scope = 'test' or optional = 'true')]/artifactId",
                     DocumentBuilderFactory.newInstance()
                         .newDocumentBuilder()
                         .parse(Path.of(pom).toFile()),
