@@ -62,6 +62,7 @@ final class Session implements AutoCloseable {
   private final long id = Randomness.identity();
   private final AtomicLong sequence = new AtomicLong();
   private final CallLimit limit;
+  private final CallObservers observers = new CallObservers();
   private final HalcyonException tooMany;
   private final Set<Call> pausing = ConcurrentHashMap.newKeySet();
   private final Set<ReconnectingStream<?>> openStreams = ConcurrentHashMap.newKeySet();
@@ -164,7 +165,7 @@ final class Session implements AutoCloseable {
 
   /// Admits a call and counts it until [#ended]. Returns the rejection, or null if the call is
   /// admitted.
-  private @Nullable HalcyonException enter() {
+  @Nullable HalcyonException enter() {
     if (closed.get()) {
       return new HalcyonException(CLOSED);
     }
@@ -216,6 +217,10 @@ final class Session implements AutoCloseable {
     if (pausing.remove(call)) {
       call.abandon(CLOSED);
     }
+  }
+
+  CallObservers observers() {
+    return observers;
   }
 
   CallWindow window() {

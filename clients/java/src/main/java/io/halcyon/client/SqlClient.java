@@ -5,7 +5,6 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each call borrows a pooled session, which is reset afterwards. The role, settings, temporary
 /// tables, advisory locks and other session state therefore last only for that call. A transaction
-/// cannot span calls either; use [#transact] or [#open].
+/// cannot span calls either; use [#transact] or [#open]. If no session is free, calls wait in order
+/// of arrival, and fail with `Overloaded` after the client's timeout; see [SqlPoolConfig].
 ///
 /// A timeout that was set explicitly on the client is the deadline of each call. At the deadline,
 /// the client cancels the statement. The call then fails with `DeadlineExceeded`, or with
@@ -50,19 +50,18 @@ public final class SqlClient {
   /// The deadline for statements, which each call starts separately.
   private final SqlDeadline limit;
 
-  private final SqlOptions options;
+  private final SqlConnector connector;
   private final SqlPool pool;
-  private final AtomicInteger router;
 
   /// @param timeoutWasSet whether the application set the timeout, which then also applies to
   ///   statements
-  SqlClient(Session session, Duration timeout, boolean timeoutWasSet) {
+  SqlClient(Session session, Duration timeout, boolean timeoutWasSet, SqlPoolConfig poolConfig) {
     this(
         session,
         timeout,
         timeoutWasSet ? SqlDeadline.eachWait(timeout) : SqlDeadline.NONE,
         SqlOptions.DEFAULT,
-        new SqlPool());
+        new SqlPool(session, poolConfig));
   }
 
   private SqlClient(
@@ -70,9 +69,8 @@ public final class SqlClient {
     this.session = session;
     this.timeout = timeout;
     this.limit = limit;
-    this.options = options;
+    this.connector = new SqlConnector(session, options);
     this.pool = pool;
-    this.router = new AtomicInteger(session.anyRouter());
   }
 
   /// Returns a view that opens its sessions with different options.
@@ -81,61 +79,47 @@ public final class SqlClient {
   }
 
   SqlClient withTimeout(Duration newTimeout) {
-    return new SqlClient(session, newTimeout, SqlDeadline.eachWait(newTimeout), options, pool);
+    return new SqlClient(
+        session, newTimeout, SqlDeadline.eachWait(newTimeout), connector.options(), pool);
   }
 
   /// Returns a view whose statements have no client-side deadline, as with the default timeout. The
   /// client's timeout still applies to connecting and retrying.
   public SqlClient withoutDeadline() {
-    return new SqlClient(session, timeout, SqlDeadline.NONE, options, pool);
+    return new SqlClient(session, timeout, SqlDeadline.NONE, connector.options(), pool);
+  }
+
+  /// Returns the asynchronous API, with this view's options and timeout.
+  public AsyncSqlClient async() {
+    return new AsyncSqlClient(session, this);
   }
 
   /// Opens a dedicated session, which the caller must close. Tries the routers in turn, within the
-  /// client's timeout.
+  /// client's timeout. The session is not part of the pool, whose idle sessions make way for it at
+  /// a connection limit.
   public SqlSession open() {
-    return open(session.nowNanos() + timeout.toNanos());
-  }
-
-  private SqlSession open(long until) {
-    for (int attempt = 0; ; attempt++) {
-      if (session.isClosed()) {
-        throw new HalcyonException(Session.CLOSED);
-      }
-      int tried = router.get();
-      SqlSession opened = new SqlSession(session.sql().open(tried), options, session::traceparent);
-      boolean usable = false;
+    long until = session.nowNanos() + timeout.toNanos();
+    int backoffs = 0;
+    HalcyonException earlier = null;
+    while (true) {
       try {
-        var timer =
-            session.later(Duration.ofNanos(Math.max(1, until - session.nowNanos())), opened::close);
-        try {
-          opened.open();
-        } finally {
-          timer.cancel(false);
-        }
+        SqlSession opened = connector.open(backoffs, until);
         opened.deadline(limit);
-        usable = true;
         return opened;
       } catch (HalcyonException e) {
-        pauseOrGiveUp(e, tried, attempt, until);
-      } finally {
-        if (!usable) {
-          opened.close();
+        if (!SqlConnector.isTransient(e.failure())) {
+          throw e;
         }
+        if (until - session.nowNanos() <= 0) {
+          // The deadline has cut this attempt short, so an earlier one says more.
+          throw earlier == null ? e : earlier;
+        }
+        boolean evicted = e.failure() instanceof Failure.Overloaded && pool.evictOne(until);
+        if (!evicted && !session.pause(session.retry().backoffNanos(backoffs++), until)) {
+          throw e;
+        }
+        earlier = e;
       }
-    }
-  }
-
-  private void pauseOrGiveUp(HalcyonException failed, int tried, int attempt, long until) {
-    boolean passes =
-        failed.failure() instanceof Failure.Unavailable
-            || failed.failure() instanceof Failure.Overloaded
-            || failed.failure() instanceof Failure.DeadlineExceeded;
-    int routers = session.sql().routers();
-    router.compareAndSet(tried, (tried + 1) % routers);
-    // Try every router once before the first backoff.
-    long pause = attempt + 1 < routers ? 0 : session.retry().backoffNanos(attempt);
-    if (!passes || !session.pause(pause, until)) {
-      throw failed;
     }
   }
 
@@ -143,7 +127,14 @@ public final class SqlClient {
   ///
   /// @throws SqlException if the query fails, and in the cases listed for [#update]
   public List<SqlRow> query(String sql, @Nullable Object... parameters) {
-    return selfContained(sql, each -> each.query(sql, parameters));
+    return statementCall(sql, each -> each.query(sql, parameters)).run();
+  }
+
+  /// Runs a query and returns all its rows as records; see [SqlRow#as]. Rows are mapped after the
+  /// statement has committed, so use [#transact] if a failure to map them must undo its writes.
+  public <T extends Record> List<T> query(
+      Class<T> type, String sql, @Nullable Object... parameters) {
+    return RecordMapper.of(type).mapAll(query(sql, parameters));
   }
 
   /// Runs all statements in `sql`.
@@ -152,7 +143,7 @@ public final class SqlClient {
   /// @throws SqlException 25P01 if `sql` continues or ends a transaction that it did not begin;
   ///   25001 if it leaves a transaction open, which is then rolled back
   public long update(String sql, @Nullable Object... parameters) {
-    return selfContained(sql, each -> each.update(sql, parameters));
+    return statementCall(sql, each -> each.update(sql, parameters)).run();
   }
 
   /// Runs one statement once for each list of parameters, in order, with far fewer round trips than
@@ -167,18 +158,33 @@ public final class SqlClient {
   /// @return the row count of each execution
   /// @throws SqlException for the first execution that fails; see [SqlException#batchIndex]
   public long[] batch(String sql, List<? extends List<?>> parameters) {
-    SqlBatch batch = new SqlBatch(parameters);
-    return batch.isEmpty() ? new long[0] : transact(each -> each.batch(sql, batch));
+    return parameters.isEmpty() ? new long[0] : batchCall(sql, parameters).run();
   }
 
-  private <T> T selfContained(String sql, Function<SqlSession, T> call) {
+  SqlCall<long[]> batchCall(String sql, List<? extends List<?>> parameters) {
+    SqlBatch batch = new SqlBatch(parameters);
+    return transactCall(each -> each.batch(sql, batch));
+  }
+
+  <T> SqlCall<T> statementCall(String sql, Function<SqlSession, T> call) {
+    return selfContained(sql, limit.started(), call);
+  }
+
+  /// Like [#statementCall], with a deadline for each wait instead of the whole call.
+  <T> SqlCall<T> streamingCall(String sql, Function<SqlSession, T> call) {
+    return selfContained(sql, limit, call);
+  }
+
+  private <T> SqlCall<T> selfContained(
+      String sql, SqlDeadline deadline, Function<SqlSession, T> call) {
     if (SqlText.needsOpenTransaction(sql)) {
       throw SqlException.of(
           SqlState.NO_ACTIVE_SQL_TRANSACTION, "there is no transaction in progress" + USE_INSTEAD);
     }
-    return pooled(
-        limit.started(),
-        session.nowNanos() + timeout.toNanos(),
+    return new SqlCall<>(
+        source(),
+        deadline,
+        false,
         each -> {
           each.resetAfterNext();
           T result = call.apply(each);
@@ -207,20 +213,15 @@ public final class SqlClient {
   /// @throws HalcyonException with `Ambiguous` if the connection broke during the commit, or if the
   ///   body failed in a retryable way after it ended the transaction itself
   public <T> T transact(Function<SqlSession, T> body) {
-    SqlDeadline deadline = limit.started();
-    long until = session.nowNanos() + timeout.toNanos();
-    for (int attempt = 0; ; attempt++) {
-      try {
-        return pooled(
-            deadline,
-            deadline.isSet() ? until : session.nowNanos() + timeout.toNanos(),
-            each -> attempt(each, body));
-      } catch (SqlException e) {
-        if (!e.isRetryable() || !pause(attempt, until)) {
-          throw e;
-        }
-      }
-    }
+    return transactCall(body).run();
+  }
+
+  <T> SqlCall<T> transactCall(Function<SqlSession, T> body) {
+    return new SqlCall<>(source(), limit.started(), true, each -> attempt(each, body));
+  }
+
+  private SqlCall.Source source() {
+    return new SqlCall.Source(session, pool, connector, timeout);
   }
 
   private static <T> T attempt(SqlSession each, Function<SqlSession, T> body) {
@@ -247,37 +248,11 @@ public final class SqlClient {
         cause);
   }
 
-  /// Runs `work` in a pooled session. Retries in another session if the first one closed before
-  /// anything was applied.
-  ///
-  /// @param until the deadline for connecting and retrying, in monotonic nanoseconds
-  private <T> T pooled(SqlDeadline deadline, long until, Function<SqlSession, T> work) {
-    for (int attempt = 0; ; attempt++) {
-      SqlSession taken = pool.take(options, deadline);
-      if (taken == null) {
-        deadline.requireTimeLeft();
-        taken = open(until);
-      }
-      try {
-        taken.deadline(deadline);
-        return work.apply(taken);
-      } catch (HalcyonException e) {
-        boolean undone = taken.isClosed() && e.failure() instanceof Failure.Unavailable;
-        if (!undone || !pause(attempt, until)) {
-          throw e;
-        }
-      } finally {
-        pool.putBack(taken);
-      }
-    }
+  SqlPool pool() {
+    return pool;
   }
 
-  /// Backs off before a retry. Returns false if the call must not be retried.
-  private boolean pause(int attempt, long until) {
-    return session.pause(session.retry().backoffNanos(attempt), until);
-  }
-
-  /// Closes the idle sessions.
+  /// Closes the idle sessions, and fails the calls that wait for a session.
   void close() {
     pool.close();
   }

@@ -201,7 +201,7 @@ final class ClientStreams {
   private void ended(ClientCall<byte[], byte[]> attempt, Failure failure) {
     ClientCall<byte[], byte[]> current = call;
     if (retired.remove(attempt)) {
-      outstanding.failSentOn(attempt, failure);
+      outstanding.failSentOn(attempt, failure, true);
     } else if (attempt.equals(successor) && current != null) {
       successor = null;
       replaceAfter(current, config.backoffMax());
@@ -356,6 +356,7 @@ final class ClientStreams {
   /// Forwards one stream's callbacks to the event loop. Nearly all of them already run there.
   private final class StreamListener extends ClientCall.Listener<byte[]> {
     private final ClientCall<byte[], byte[]> attempt;
+    private volatile boolean hasHeaders;
 
     StreamListener(ClientCall<byte[], byte[]> attempt) {
       this.attempt = attempt;
@@ -368,6 +369,7 @@ final class ClientStreams {
 
     @Override
     public void onHeaders(Metadata headers) {
+      hasHeaders = true;
       onLoop(() -> accepted(attempt));
     }
 
@@ -385,7 +387,9 @@ final class ClientStreams {
       Failure failure = Failures.fromStatus(status, trailers);
       if (Bugs.isBug(failure)) {
         // Only the operations that may have met the bug are not retried.
-        onLoop(() -> outstanding.failSentOn(attempt, failure));
+        onLoop(() -> outstanding.failSentOn(attempt, failure, true));
+      } else if (!hasHeaders && Failures.neverStarted(status, trailers)) {
+        onLoop(() -> outstanding.failSentOn(attempt, failure, false));
       }
       switch (status.getCode()) {
         // A retry would not help.

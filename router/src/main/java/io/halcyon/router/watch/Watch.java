@@ -3,6 +3,7 @@ package io.halcyon.router.watch;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.load.Backoff;
 import io.halcyon.proto.internal.v1.WatchShardRequest;
+import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.LoopTimer;
@@ -361,6 +362,8 @@ public final class Watch {
       case Failure.Denied f -> fail(f);
       case Failure.Unsupported f -> fail(f);
       case Failure.Internal f when Bugs.isBug(f) -> fail(f);
+      // The client retries, and can name the shard's limit if it gives up.
+      case Failure.Overloaded f when !opened && sink.purpose() == Purpose.CLIENT_WATCH -> fail(f);
       case Failure.Unavailable _,
           Failure.Blocked _,
           Failure.Overloaded _,
