@@ -98,7 +98,10 @@ public final class ScanDivider {
       return false;
     }
     var requested = MultiRangeFragment.of(fragment, start, end);
-    return requested.fragment().length == fragment.length
-        && Fragment.of(fragment).enough() == Integer.MAX_VALUE;
+    if (requested.fragment().length != fragment.length) {
+      return false;
+    }
+    Fragment whole = Fragment.of(fragment);
+    return whole.lookup() == null && whole.enough() == Integer.MAX_VALUE;
   }
 }

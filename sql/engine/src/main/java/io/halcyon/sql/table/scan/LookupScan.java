@@ -175,10 +175,7 @@ final class LookupScan implements BatchSource {
     if (ShardLookup.isOnOneShard(range) && (isLimited() || !scan.isInAnyOrder())) {
       rest = range;
     } else {
-      // A limit keeps the shards from treating a search as a read of all rows in its range.
-      long rowsMax =
-          shards.source() instanceof Lookup.Terms ? Integer.MAX_VALUE - 1 : Long.MAX_VALUE;
-      PushdownScan prepared = prepare(Math.min(rowsMax, scan.access().rowsMax()));
+      PushdownScan prepared = prepare(scan.access().rowsMax());
       running = shards.start(prepared.fragment(), range, Lookup.Order.ANY, counting());
     }
   }

@@ -20,6 +20,7 @@ import io.halcyon.sql.fragment.FragmentOutput;
 import io.halcyon.sql.fragment.MultiRangeFragment;
 import io.halcyon.sql.fragment.Partials;
 import io.halcyon.sql.fragment.StateCodec;
+import io.halcyon.sql.fragment.ZoneInliner;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.memory.ExpressionMemory;
@@ -127,9 +128,8 @@ final class PushdownScan implements BatchSource {
     List<BoundExpression> originals = new ArrayList<>();
     for (BoundExpression condition : access.conditions()) {
       BoundExpression folded = Folding.fold(condition, context);
-      BoundExpression inlined =
-          withConfigurations(
-              withThresholds(SubqueryResultInliner.inline(folded, context), context), context);
+      BoundExpression zoned = withZone(SubqueryResultInliner.inline(folded, context), context);
+      BoundExpression inlined = withConfigurations(withThresholds(zoned, context), context);
       // Shards evaluate nothing that can fail ahead of a guard that only the router can check.
       if (pushesPredicates
           && ExpressionCodec.writes(inlined, columns, pushdown.finalized())
@@ -192,6 +192,10 @@ final class PushdownScan implements BatchSource {
         call.at(), AT_LEAST, Types.BOOL, -1, List.of(similarity, threshold), false);
   }
 
+  private static BoundExpression withZone(BoundExpression expression, EvaluationContext context) {
+    return ZoneInliner.inline(expression, context.session().zone());
+  }
+
   /// Replaces user-defined text search configurations with their definitions, because shards have
   /// no catalog.
   private static BoundExpression withConfigurations(
@@ -228,7 +232,8 @@ final class PushdownScan implements BatchSource {
       return null;
     }
     TopN folded =
-        topN.with(key -> SubqueryResultInliner.inline(Folding.fold(key, context), context));
+        topN.with(key ->
+            SubqueryResultInliner.inline(withZone(Folding.fold(key, context), context), context));
     return folded.expressions().stream()
             .allMatch(key ->
                 Partials.isModest(key)
@@ -243,7 +248,7 @@ final class PushdownScan implements BatchSource {
       GroupStates states, boolean finalized, EvaluationContext context) {
     List<BoundExpression> keys = new ArrayList<>();
     for (BoundExpression key : states.keys()) {
-      BoundExpression folded = Folding.fold(key, context);
+      BoundExpression folded = withZone(Folding.fold(key, context), context);
       if (!Partials.isModest(folded)
           || !StateCodec.writes(key.type())
           || !ExpressionCodec.writes(folded, Integer.MAX_VALUE, finalized)) {
@@ -254,7 +259,7 @@ final class PushdownScan implements BatchSource {
     List<BoundExpression.Aggregate> aggregates = new ArrayList<>();
     for (BoundExpression.Aggregate aggregate : states.aggregates()) {
       BoundExpression.Aggregate folded =
-          (BoundExpression.Aggregate) Folding.fold(aggregate, context);
+          (BoundExpression.Aggregate) withZone(Folding.fold(aggregate, context), context);
       if (!Partials.exist(folded, finalized)) {
         return null;
       }
