@@ -10,7 +10,10 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -57,6 +60,24 @@ public record TableProfile(
           found.histogram());
     }
     return found != null && found.type().equals(type) ? found : null;
+  }
+
+  /// Returns whether the statistics have `jsonb` values.
+  public boolean hasDocuments() {
+    return statistics != null
+        && statistics.columns().values().stream().anyMatch(TableProfile::isDocument);
+  }
+
+  /// Returns this profile without the statistics of `jsonb` columns.
+  public TableProfile withoutDocuments() {
+    TableStatistics all = Objects.requireNonNull(statistics);
+    Map<Integer, ColumnStatistics> columns = new HashMap<>(all.columns());
+    columns.values().removeIf(TableProfile::isDocument);
+    return new TableProfile(table, new TableStatistics(all.rows(), columns), others);
+  }
+
+  private static boolean isDocument(ColumnStatistics column) {
+    return column.type().equals(Types.JSONB);
   }
 
   public List<Integer> primaryKey() {

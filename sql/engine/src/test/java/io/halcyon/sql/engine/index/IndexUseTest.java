@@ -256,4 +256,36 @@ class IndexUseTest {
       assertThat(rows).isEqualTo(expected);
     }
   }
+
+  @Test
+  void estimatesTellNothingAboutHiddenDocuments() {
+    SQL.run(
+        """
+        create role guest;
+        create table files as
+        select id, case when id % 2 = 1 then '{"secret": 1}' else '{}' end::jsonb as fields from tasks;
+        create index on files using gin (fields);
+        create view even_files with (security_barrier) as select * from files where id % 2 = 0;
+        alter table files enable row level security;
+        create policy even on files using (id % 2 = 0);
+        grant select on files, even_files to guest
+        """);
+    SQL.run("analyze files");
+    for (String query :
+        List.of(
+            "select id from files where fields ? '%s'",
+            "select id from files where fields ->> '%s' = '1'",
+            "select (select count(*) from files where fields @> '{\"%s\": 1}')",
+            "select id from even_files where fields ? '%s'")) {
+      String ofOwner = plan(query.formatted("secret")).replace("secret", "absent");
+      SQL.run("set role guest");
+      String hidden = plan(query.formatted("secret")).replace("secret", "absent");
+      String absent = plan(query.formatted("absent"));
+      SQL.run("reset role");
+      assertThat(hidden).isEqualTo(absent);
+      assertThat(ofOwner.equals(plan(query.formatted("absent"))))
+          .as("whether the owner's plans are equal: " + query)
+          .isEqualTo(query.contains("even_files"));
+    }
+  }
 }

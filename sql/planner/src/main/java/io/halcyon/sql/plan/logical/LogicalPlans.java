@@ -135,6 +135,19 @@ public final class LogicalPlans {
                     || part instanceof BoundExpression.Subquery);
   }
 
+  /// Returns whether a query or one of its subqueries has a policy or a barrier view.
+  static boolean hidesRows(BoundQuery query) {
+    return query instanceof BoundQuery.Barrier
+        || (query instanceof BoundQuery.DmlCte changed && hidesRows(changed.dml().source()))
+        || Lists.any(QueryParts.inputs(query), input -> hidesRows(input.query()))
+        || Lists.any(QueryParts.expressions(query), LogicalPlans::hidesRows);
+  }
+
+  private static boolean hidesRows(BoundExpression expression) {
+    return (expression instanceof BoundExpression.Subquery subquery && hidesRows(subquery.query()))
+        || BoundTrees.anyChild(expression, LogicalPlans::hidesRows);
+  }
+
   /// Returns the rows of an input with further columns, which are NULL.
   public static Project withNulls(BoundQuery input, List<OutputColumn> all) {
     List<BoundExpression> values = columns(input, 0, input.columns().size());

@@ -7,6 +7,7 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.Call;
 import io.halcyon.sql.bound.BoundExpression.Constant;
 import io.halcyon.sql.bound.BoundExpression.RuntimeValue;
+import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Comparison;
 import io.halcyon.sql.bound.KeyTuples;
@@ -52,6 +53,7 @@ public final class PlanningContext {
   private static final int ASSUMPTIONS_MAX = 64;
 
   private final Environment environment;
+  private final BoundQuery query;
   private final BooleanSupplier settingsAreFixed;
   private final ParameterUse use;
   private final Map<Object, Double> assumedRows;
@@ -70,19 +72,22 @@ public final class PlanningContext {
   private int slots;
 
   /// @param settingsAreFixed whether the statement is known to change no setting while it runs
-  public PlanningContext(Environment environment, BooleanSupplier settingsAreFixed) {
-    this(environment, settingsAreFixed, ParameterUse.BY_VALUE, Map.of());
+  public PlanningContext(
+      Environment environment, BoundQuery query, BooleanSupplier settingsAreFixed) {
+    this(environment, query, settingsAreFixed, ParameterUse.BY_VALUE, Map.of());
   }
 
   /// @param assumedRows overrides {@linkplain #estimates estimates} by their groups
   public PlanningContext(
       Environment environment,
+      BoundQuery query,
       BooleanSupplier settingsAreFixed,
       ParameterUse use,
       Map<Object, Double> assumedRows) {
     this.use = use;
     this.assumedRows = assumedRows;
     this.environment = environment;
+    this.query = query;
     this.settingsAreFixed = settingsAreFixed;
     this.disabled =
         observe(now ->
@@ -152,7 +157,10 @@ public final class PlanningContext {
           if (reusable) {
             statistics.add(assumptions.getLast());
           }
-          return profile;
+          // `EXPLAIN` would otherwise tell which keys and values the hidden documents have.
+          return profile.hasDocuments() && LogicalPlans.hidesRows(query)
+              ? profile.withoutDocuments()
+              : profile;
         });
   }
 
@@ -162,7 +170,8 @@ public final class PlanningContext {
       var _ = profile(access.relation());
       var _ = indexes(access.relation());
     }
-    return AccessPathEnumerator.paths(environment.tables(), access, session(), this::selectivity);
+    return AccessPathEnumerator.paths(
+        environment.tables(), access, session(), _ -> selectivity(profile(access.relation())));
   }
 
   private SessionContext session() {

@@ -142,7 +142,8 @@ public final class Optimizer {
   public PhysicalPlan once(BoundQuery query, BitSet needed, EvaluationContext context) {
     PLANNINGS.increment();
     return new Planner(
-            new PlanningContext(new Environment(tables, context, memoryBytes), () -> false), query)
+            new PlanningContext(new Environment(tables, context, memoryBytes), query, () -> false),
+            query)
         .optimize(query, RequiredProperties.of(needed));
   }
 
@@ -195,7 +196,7 @@ public final class Optimizer {
       boolean forced = use == ParameterUse.NONE;
       PlanningContext context =
           new PlanningContext(
-              now, settingsAreFixed, forced ? use : ParameterUse.BY_VALUE, Map.of());
+              now, key.query(), settingsAreFixed, forced ? use : ParameterUse.BY_VALUE, Map.of());
       Optional<?> made = counted.apply(context);
       plan =
           CachedPlan.of(
@@ -211,7 +212,7 @@ public final class Optimizer {
           new GenericPlanner(
                   assumed ->
                       new PlanningContext(
-                          now, settingsAreFixed, ParameterUse.FOR_ESTIMATES, assumed),
+                          now, key.query(), settingsAreFixed, ParameterUse.FOR_ESTIMATES, assumed),
                   counted)
               .replacing(plan.plan());
       isNew |= generic != null;
