@@ -81,6 +81,7 @@ public final class EntrySource {
   private @Nullable KeyRange delegated;
   private boolean peeks;
   private boolean hasLongPages;
+  private int longRows = AccessCosts.LONG_ROWS;
   private @Nullable Runnable beforeFirstRead;
   private @Nullable RowHint hint;
   private int pageRows;
@@ -138,6 +139,11 @@ public final class EntrySource {
   /// Skips the small first pages, because the consumer is known to take the expected entries.
   void startWithFullPages() {
     pageRows = (int) Math.min(options.rowsMax(), Batch.ROWS);
+  }
+
+  /// Makes the ranges count as long before any of their entries has been read.
+  void expectLongRanges() {
+    longRows = 0;
   }
 
   /// Sets an action that runs just before the first entry is requested, if any is.
@@ -248,7 +254,7 @@ public final class EntrySource {
     KeyRange rest = remaining.peekFirst();
     return rest != null
             && rest.end() != null
-            && (rangeRows >= AccessCosts.LONG_ROWS || beginsWithManyDeletions(rest))
+            && (rangeRows >= longRows || beginsWithManyDeletions(rest))
             && transaction.canScanAtShards(rest)
         ? rest
         : null;

@@ -1,6 +1,7 @@
 package io.halcyon.sql.table.scan;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.access.AccessCosts;
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.AccessPathEnumerator;
 import io.halcyon.sql.access.JoinAccess;
@@ -28,6 +29,7 @@ import io.halcyon.sql.index.IndexMatch;
 import io.halcyon.sql.index.IndexedTable;
 import io.halcyon.sql.index.NearestNeighbours;
 import io.halcyon.sql.index.TermScan;
+import io.halcyon.sql.plan.logical.Fallibility;
 import io.halcyon.sql.plan.logical.LockPlan;
 import io.halcyon.sql.statistics.KnownStatistics;
 import io.halcyon.sql.statistics.TableProfile;
@@ -311,6 +313,12 @@ public final class TableReader implements Tables {
     PushdownSpec wanted = scan.isInAnyOrder() && !scan.defersLock() ? pushdown : PushdownSpec.NONE;
     if (scan.runsAtShards() && !(scan.defersLock() && access.rowsMax() < Long.MAX_VALUE)) {
       found = found.withPushdown(wanted.in(transaction));
+      if (looksUp && isKnownToBeLong(scan, wanted)) {
+        entries.expectLongRanges();
+      }
+    }
+    if (looksUp && access.rowsMax() <= Batch.ROWS) {
+      entries.startWithFullPages();
     }
     ShardLookup lookup =
         looksUp && found.suitsLookups() ? LookupScan.lookupOf(reader, scan, search) : null;
@@ -371,6 +379,21 @@ public final class TableReader implements Tables {
     TableDescriptor table = scan.layout().table();
     return new EntrySource(reader, scan.rangesInScanOrder(), scan.readOptions(), onRead)
         .expecting(() -> BlockReader.density(table, statistics.of(table.id())));
+  }
+
+  /// Returns whether a scan reads all rows of a large table. Shards evaluate whole pages, so no
+  /// predicate may fail beyond the rows that a cursor takes.
+  private boolean isKnownToBeLong(IndexScan scan, PushdownSpec pushdown) {
+    TableStatistics known = statistics.of(scan.access().relation().id());
+    return known != null
+        && known.rows() >= 2 * AccessCosts.LONG_ROWS
+        && scan.isFullScan()
+        && scan.terms() == null
+        && scan.index().predicate() == null
+        && scan.access().rowsMax() == Long.MAX_VALUE
+        && (pushdown.groups() != null
+            || pushdown.topN() != null
+            || !Lists.any(scan.access().conditions(), Fallibility::dependsOnRow));
   }
 
   /// Returns the rows that an inverted index may have matches in.

@@ -211,4 +211,13 @@ class LookupPushdownTest {
           .isPositive();
     }
   }
+
+  @Test
+  void aScanThatIsKnownToBeLongSendsNoPageFirst() {
+    sql.run("create table analyzed as select id, n from t");
+    sql.run("analyze analyzed");
+
+    assertThat(compare(sql, "select n % 2, sum(id) from analyzed group by 1").rowsRead)
+        .isLessThan(5);
+  }
 }

@@ -107,6 +107,16 @@ class ReadCostsIT {
   }
 
   @Test
+  void aLongPageTakesOneRoundTripOnOneShard() throws Exception {
+    String query = "select id from posts order by day, id limit 700";
+    List<String> page = IntStream.rangeClosed(1, 700).mapToObj(String::valueOf).toList();
+
+    Costs.Cost cost = costs.least(() -> assertThat(rows(sql, query)).isEqualTo(page));
+
+    assertThat(cost.roundTrips()).as("%s", cost).isLessThanOrEqualTo(shards == 1 ? 1 : 3);
+  }
+
+  @Test
   void aPageOfPaddedKeysTakesOneRoundTrip() throws Exception {
     List<String> page = IntStream.range(1234, 1254).mapToObj(String::valueOf).toList();
     for (Costs.Cost cost :
