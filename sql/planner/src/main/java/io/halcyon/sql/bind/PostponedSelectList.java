@@ -32,12 +32,7 @@ final class PostponedSelectList {
 
   private static boolean isMovable(BoundQuery.Project list) {
     return VolatileCalls.in(list.expressions()).hasUserCalls()
-        && !Lists.any(list.expressions(), PostponedSelectList::returnsSet);
-  }
-
-  private static boolean returnsSet(BoundExpression expression) {
-    return (expression instanceof BoundExpression.Call call && call.function().returnsSet())
-        || BoundTrees.anyChild(expression, PostponedSelectList::returnsSet);
+        && !Lists.any(list.expressions(), BoundTrees::returnsSet);
   }
 
   private static BoundQuery aboveSort(BoundQuery.Sort sort, BoundQuery.Project list) {

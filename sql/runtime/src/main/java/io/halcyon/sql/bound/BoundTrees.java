@@ -64,6 +64,12 @@ public final class BoundTrees {
         || anyChild(expression, BoundTrees::hasAggregates);
   }
 
+  /// Returns whether the expression calls a set-returning function.
+  public static boolean returnsSet(BoundExpression expression) {
+    return find(expression, BoundExpression.Call.class, call -> call.function().returnsSet())
+        != null;
+  }
+
   /// Returns the first matching subexpression of a class; null if there is none.
   public static <E extends BoundExpression> @Nullable E find(
       BoundExpression expression, Class<E> kind, Predicate<E> wanted) {

@@ -71,7 +71,7 @@ public final class BatchedQuery {
     BoundExpression one =
         SimpleExpression.withoutIdleLimit(query)
                     instanceof BoundQuery.Project(BoundQuery.SingleRow _, _, var list)
-                && !returnsSet(list.getFirst())
+                && !BoundTrees.returnsSet(list.getFirst())
             ? list.getFirst()
             : new Subquery(NOWHERE, result.type(), result.modifier(), SubqueryKind.SCALAR, query);
     BoundExpression value = CorrelationRewriter.correlate(one, this::column);
@@ -121,11 +121,6 @@ public final class BatchedQuery {
       }
     }
     return true;
-  }
-
-  private static boolean returnsSet(BoundExpression node) {
-    return (node instanceof BoundExpression.Call call && call.function().returnsSet())
-        || BoundTrees.anyChild(node, BatchedQuery::returnsSet);
   }
 
   private static boolean readsByKeys(BoundExpression node) {

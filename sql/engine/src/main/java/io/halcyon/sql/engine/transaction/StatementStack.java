@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.transaction;
 
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.Routine;
@@ -151,7 +152,7 @@ public final class StatementStack {
 
   /// Returns whether a statement that started now would be inside a function.
   public boolean inFunction() {
-    return !running.isEmpty() && any(each -> each.called != null);
+    return !running.isEmpty() && Lists.any(running, each -> each.called != null);
   }
 
   /// Returns whether an outer statement needs its snapshot and catalog to stay fixed. That is so if
@@ -159,16 +160,19 @@ public final class StatementStack {
   /// must see its caller's snapshot.
   public boolean isSnapshotPinned() {
     return !running.isEmpty()
-        && any(each ->
-            each.called != null
-                && (!isVolatile(each.called) || (each.usesTables && !each.rowsDone)));
+        && Lists.any(
+            running,
+            each ->
+                each.called != null
+                    && (!isVolatile(each.called) || (each.usesTables && !each.rowsDone)));
   }
 
   /// Gives the innermost function a new snapshot if all running functions are volatile, because it
   /// must see the writes that it waited for. The calling statement's snapshot is restored when the
   /// function returns.
   void newFunctionSnapshot() {
-    if (!any(
+    if (!Lists.any(
+        running,
         each ->
             each.called != null
                 && (!isVolatile(each.called) || each.called.reach() == Reach.NONE))) {
@@ -217,15 +221,6 @@ public final class StatementStack {
   public int triggerDepth() {
     return (int)
         running.stream().filter(each -> each.called != null && each.called.isForTriggers()).count();
-  }
-
-  private boolean any(Predicate<StatementFrame> test) {
-    for (StatementFrame each : running) {
-      if (test.test(each)) {
-        return true;
-      }
-    }
-    return false;
   }
 
   private static boolean isVolatile(Routine routine) {
@@ -302,7 +297,7 @@ public final class StatementStack {
   /// Checks that a statement other than a query may run inside the running functions.
   public void requireChangeAllowed(boolean modifiesRows) {
     requireWritesAllowed();
-    if (!modifiesRows && any(each -> each.called != null && each.usesTables)) {
+    if (!modifiesRows && Lists.any(running, each -> each.called != null && each.usesTables)) {
       throw SqlError.unsupported(
               "this statement in a trigger, or in a function whose caller uses tables,")
           .withHint("Call the function in a separate statement: SELECT f().");
@@ -311,7 +306,7 @@ public final class StatementStack {
 
   /// Checks that all running functions may write.
   public void requireWritesAllowed() {
-    if (any(each -> each.called != null && each.called.reach() != Reach.WRITES)) {
+    if (Lists.any(running, each -> each.called != null && each.called.reach() != Reach.WRITES)) {
       throw new SqlError(
           SqlState.FEATURE_NOT_SUPPORTED,
           "a DML or DDL statement is not allowed in a non-volatile function");
