@@ -205,6 +205,24 @@ class ReadCommittedIT {
   }
 
   @Test
+  void aStableFunctionKeepsTheSnapshotOfACallerThatReadsNoTable() throws Exception {
+    sql.update(
+        """
+        CREATE TABLE prices (id int PRIMARY KEY, n int);
+        INSERT INTO prices VALUES (1, 1);
+        CREATE FUNCTION price(int) RETURNS int STABLE LANGUAGE sql AS 'SELECT n FROM prices WHERE $1 > 0';
+        CREATE FUNCTION locked_price() RETURNS int LANGUAGE sql AS 'SELECT n FROM prices FOR UPDATE'
+        """);
+    var seen =
+        after(
+            List.of("UPDATE prices SET n = 2"),
+            second -> second.query("SELECT price(i), locked_price() FROM generate_series(1, 3) i"));
+
+    assertThat(seen).extracting(row -> row.getInt(0)).containsExactly(1, 1, 1);
+    assertThat(seen).extracting(row -> row.getInt(1)).containsExactly(2, 2, 2);
+  }
+
+  @Test
   void anUpsertWaitsHoweverManyUniqueKeysItsRowsHave() throws Exception {
     sql.update("CREATE TABLE keyed (id int PRIMARY KEY, a int UNIQUE, b int UNIQUE, n int)");
     String upsert =

@@ -65,6 +65,7 @@ public record PreparedStatement(
   private static final StatementProperty LOCKS_ROWS = new StatementProperty();
   private static final StatementProperty CALLS_WRITERS = new StatementProperty();
   private static final StatementProperty HIDES_TABLES = new StatementProperty();
+  private static final StatementProperty CALLS_STABLE_READERS = new StatementProperty();
   private static final StatementProperty READS_ITS_WRITES = new StatementProperty();
 
   public PreparedStatement(
@@ -466,6 +467,14 @@ public record PreparedStatement(
         && has(
             READS_ITS_WRITES,
             () -> calls(this::anySeesEarlierRows) || fires(this::anySeesEarlierRows));
+  }
+
+  /// Returns whether it calls a non-volatile function that reads tables.
+  public boolean callsStableReaders() {
+    return !catalog.routines().isEmpty()
+        && has(
+            CALLS_STABLE_READERS,
+            () -> calls(ids -> CommandVisibility.ofCalls(catalog, () -> ids).seesNoRows()));
   }
 
   private boolean anySeesEarlierRows(Collection<Integer> functions) {

@@ -151,6 +151,9 @@ record StatementDispatcher(
                     || statement.mayWriteWhatItReads(execution.mayWriteBlindly()));
     frame.targets(statement::targets);
     frame.setUpdate(statement.isUpdate());
+    if (statement.callsStableReaders()) {
+      frame.callsStableReaders();
+    }
     boolean call = statement.statement() instanceof RoutineStatement.CallProcedure;
     // Later snapshots must not show other transactions' changes to the rows that this statement
     // modifies.

@@ -2,6 +2,8 @@ package io.halcyon.sql.engine.transaction;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.bound.TableAccess.RowLock;
@@ -14,8 +16,10 @@ import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.Traffic;
 import io.halcyon.sql.storage.WritePage;
 import io.halcyon.sql.table.write.PendingInserts;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -54,6 +58,31 @@ final class CheckedStorage implements StorageTransaction {
     }
   }
 
+  private void beforeRead(List<byte[]> keys) {
+    pending.beforeRead(keys);
+    schema
+        .statementStack()
+        .requireNoLaterWrites(
+            written -> Lists.any(keys, key -> isIn(written, key) && hasWritten(key)));
+  }
+
+  private void beforeRead(KeyRange range) {
+    pending.beforeRead(range);
+    schema
+        .statementStack()
+        .requireNoLaterWrites(written ->
+            isIn(written, range.start())
+                && (range.end() == null
+                    ? hasWritten(range.start())
+                    : !writesIn(range, 1, Long.MAX_VALUE).writes().isEmpty()));
+  }
+
+  private static boolean isIn(Set<Integer> storages, byte[] key) {
+    return key.length >= StoredKey.SQL_PREFIX_BYTES
+        && key[0] == StoredKey.SQL
+        && storages.contains(ByteBuffer.wrap(key).getInt(1));
+  }
+
   private StorageTransaction writer() {
     if (writable == null) {
       throw new HalcyonException(new Failure.Invalid("the transaction is read-only"));
@@ -85,19 +114,19 @@ final class CheckedStorage implements StorageTransaction {
 
   @Override
   public List<byte @Nullable []> get(List<byte[]> keys) {
-    pending.beforeRead(keys);
+    beforeRead(keys);
     return read(() -> inner.get(keys));
   }
 
   @Override
   public List<byte @Nullable []> getEntries(List<byte[]> keys, RowHint rows) {
-    pending.beforeRead(keys);
+    beforeRead(keys);
     return read(() -> inner.getEntries(keys, rows));
   }
 
   @Override
   public byte @Nullable [] getValidated(byte[] key) {
-    pending.beforeRead(List.of(key));
+    beforeRead(List.of(key));
     byte @Nullable [] value = inner.getValidated(key);
     schema.checkCatalogAfterRead();
     return value;
@@ -105,20 +134,20 @@ final class CheckedStorage implements StorageTransaction {
 
   @Override
   public List<byte @Nullable []> peek(List<byte[]> keys) {
-    pending.beforeRead(keys);
+    beforeRead(keys);
     return read(() -> inner.peek(keys));
   }
 
   @Override
   public ScanPage scan(ScanRequest request) {
-    pending.beforeRead(request.range());
+    beforeRead(request.range());
     schema.onScan(request.start());
     return read(() -> inner.scan(request));
   }
 
   @Override
   public List<RangePart> scanAll(RangesRequest request) {
-    request.ranges().forEach(pending::beforeRead);
+    request.ranges().forEach(this::beforeRead);
     request.ranges().forEach(range -> schema.onScan(range.start()));
     return read(() -> inner.scanAll(request));
   }
@@ -126,7 +155,7 @@ final class CheckedStorage implements StorageTransaction {
   @Override
   public ShardScan scanAtShards(
       List<KeyRange> ranges, byte[] fragment, List<WritePage.Write> writes) {
-    ranges.forEach(pending::beforeRead);
+    ranges.forEach(this::beforeRead);
     ranges.forEach(range -> schema.onScan(range.start()));
     var _ = schema.fixPendingSnapshot();
     ShardScan scan = inner.scanAtShards(ranges, fragment, writes);

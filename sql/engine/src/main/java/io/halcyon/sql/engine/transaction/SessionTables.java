@@ -41,6 +41,10 @@ public final class SessionTables implements DdlTransaction.Storages {
   @Override
   public TableStorage storageOf(TableDescriptor table) {
     if (table.temporary()) {
+      // Its rows are changed in place, so any of them may have been written.
+      transaction
+          .statementStack()
+          .requireNoLaterWrites(written -> written.contains(table.storage()));
       return transaction.temporary().rows();
     }
     // Without `cached` or in new storage, the transaction's own DDL raises the table's version.
@@ -81,6 +85,11 @@ public final class SessionTables implements DdlTransaction.Storages {
   @Override
   public boolean writesNothing() {
     return transaction.mode().readOnly() || transaction.statementStack().isImplicitQuery();
+  }
+
+  @Override
+  public void onWrite(int storage) {
+    transaction.statementStack().onWrite(storage);
   }
 
   @Override

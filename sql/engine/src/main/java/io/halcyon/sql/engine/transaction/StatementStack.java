@@ -13,6 +13,7 @@ import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.statement.StackDepth;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -50,6 +51,9 @@ public final class StatementStack {
     private Set<Integer> heldTables = Set.of();
     private IntPredicate unreadable = _ -> false;
     private IntPredicate unwritable = _ -> false;
+    // The storage ids that have been written since the statement began; null unless it calls a
+    // non-volatile function that reads tables.
+    private @Nullable Set<Integer> written;
     private boolean isUpdate;
     private boolean rowsDone;
     private @Nullable Routine called;
@@ -93,6 +97,11 @@ public final class StatementStack {
     /// Declares the tables for which the statement has computed rows that it cannot write yet.
     public void holdsRowsFor(Set<Integer> tables) {
       heldTables = tables;
+    }
+
+    /// Declares that the statement calls functions that must see the tables as of its start.
+    public void callsStableReaders() {
+      written = new HashSet<>();
     }
 
     public void setUpdate(boolean update) {
@@ -164,7 +173,8 @@ public final class StatementStack {
             running,
             each ->
                 each.called != null
-                    && (!isVolatile(each.called) || (each.usesTables && !each.rowsDone)));
+                    && (!isVolatile(each.called)
+                        || ((each.usesTables || each.written != null) && !each.rowsDone)));
   }
 
   /// Gives the innermost function a new snapshot if all running functions are volatile, because it
@@ -252,6 +262,39 @@ public final class StatementStack {
       }
       if (!each.heldTables.isEmpty() && scansAny.test(each.heldTables)) {
         throw missesWrites(called, "an INSERT reads its own target or calls a stable function");
+      }
+    }
+  }
+
+  /// Records that a running statement has written to a table's storage.
+  void onWrite(int storage) {
+    for (StatementFrame each : running) {
+      if (each.written != null) {
+        each.written.add(storage);
+      }
+    }
+  }
+
+  /// Rejects a non-volatile function's read of what has been written since its caller began. The
+  /// transaction keeps no earlier versions of its own writes.
+  ///
+  /// @param meetsWrites whether the read has a key that the transaction has written, in one of the
+  ///   storages with these ids
+  void requireNoLaterWrites(Predicate<Set<Integer>> meetsWrites) {
+    for (StatementFrame each : running) {
+      Routine called = each.called;
+      if (called != null && (isVolatile(called) || called.isForTriggers())) {
+        return;
+      }
+      if (called != null
+          && each.written != null
+          && !each.written.isEmpty()
+          && meetsWrites.test(each.written)) {
+        throw SqlError.unsupported(
+                "a non-volatile function (%s) that reads rows which its caller has just written"
+                    .formatted(called.descriptor().name()))
+            .withHint(
+                "If it may see these changes, declare it VOLATILE. Otherwise call it in an earlier statement.");
       }
     }
   }

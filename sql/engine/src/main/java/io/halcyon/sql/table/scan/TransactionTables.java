@@ -44,6 +44,9 @@ public interface TransactionTables {
   /// Is called before a query locks rows, and may throw an `SqlError`.
   default void onLockingClause(LockStrength strength) {}
 
+  /// Is told of each write that reads can see, with the storage id of its table.
+  default void onWrite(int storage) {}
+
   /// Returns the number of rows that the current statement has modified.
   default long rowsModifiedByStatement() {
     return 0;

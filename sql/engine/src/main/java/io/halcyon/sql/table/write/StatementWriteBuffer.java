@@ -151,7 +151,10 @@ public final class StatementWriteBuffer {
       buffer.put(
           key, (before == null ? write : write.after(BufferedEntry.decode(before))).encode());
       expressionMemory.onRowsHeld(buffer.memoryBytes());
-    } else if (write.derived()) {
+      return;
+    }
+    storage.onWrite(write.destination());
+    if (write.derived()) {
       to.putDerived(key, value);
     } else if (value == null) {
       to.delete(key);
