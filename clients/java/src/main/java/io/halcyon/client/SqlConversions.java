@@ -46,8 +46,8 @@ final class SqlConversions {
     all.put(Short.class, text -> new BigDecimal(text).shortValueExact());
     all.put(Integer.class, text -> new BigDecimal(text).intValueExact());
     all.put(Long.class, text -> new BigDecimal(text).longValueExact());
-    all.put(Float.class, Float::valueOf);
-    all.put(Double.class, Double::valueOf);
+    all.put(Float.class, text -> finite(Float.valueOf(text), text));
+    all.put(Double.class, text -> finite(Double.valueOf(text), text));
     all.put(BigInteger.class, text -> new BigDecimal(text).toBigIntegerExact());
     all.put(BigDecimal.class, BigDecimal::new);
     all.put(byte[].class, SqlConversions::bytes);
@@ -58,6 +58,14 @@ final class SqlConversions {
     all.put(OffsetDateTime.class, text -> OffsetDateTime.parse(text, ZONED));
     all.put(Instant.class, text -> OffsetDateTime.parse(text, ZONED).toInstant());
     return Map.copyOf(all);
+  }
+
+  /// Refuses a finite number that has overflowed.
+  private static Number finite(Number value, String text) {
+    if (Double.isInfinite(value.doubleValue()) && !text.endsWith("Infinity")) {
+      throw new ArithmeticException("Overflow");
+    }
+    return value;
   }
 
   /// @throws IllegalArgumentException if no value converts to the class

@@ -22,6 +22,8 @@ class RecordMapperTest {
 
   private record Absent(@Nullable Integer n, Optional<String> text, Optional<List<Long>> ids) {}
 
+  private record Weight(float value) {}
+
   private record Id(int id) {
     Id {
       if (id < 0) {
@@ -64,6 +66,13 @@ class RecordMapperTest {
     assertThatIllegalStateException()
         .isThrownBy(() -> row("id").as(Id.class))
         .withMessageContaining("Id.id is primitive");
+  }
+
+  @Test
+  void aFiniteNumberNeverBecomesInfinite() {
+    assertThat(row("value=-Infinity").as(Weight.class))
+        .isEqualTo(new Weight(Float.NEGATIVE_INFINITY));
+    assertThatIllegalStateException().isThrownBy(() -> row("value=1e+300").as(Weight.class));
   }
 
   @Test
