@@ -10,6 +10,7 @@ import io.halcyon.sql.ast.TransactionStatement;
 import io.halcyon.sql.context.Client;
 import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionRandom;
 import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.lexer.Notice;
@@ -518,6 +519,9 @@ public final class SqlSession implements AutoCloseable {
   public void reset() {
     sessionStatements.discardObjects();
     settings.restoreInitial();
+    if (context().random() instanceof SessionRandom random) {
+      random.forgetSeed();
+    }
   }
 
   public EngineSession engine() {

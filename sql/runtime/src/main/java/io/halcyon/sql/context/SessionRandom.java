@@ -14,7 +14,6 @@ public final class SessionRandom implements RandomGenerator {
   private final RecordedInputs inputs;
   private final LongSupplier unseeded = Randomness.unseeded()::nextLong;
   private LongSupplier fresh = unseeded;
-  private boolean seeded;
   private long low;
   private long high;
 
@@ -47,14 +46,18 @@ public final class SessionRandom implements RandomGenerator {
               low = mixed(start + GOLDEN_GAMMA);
               high = mixed(start + GOLDEN_GAMMA + GOLDEN_GAMMA);
               fresh = this::advance;
-              seeded = true;
               return start;
             });
   }
 
   /// Returns whether `setseed` has made the numbers repeatable.
   public boolean isSeeded() {
-    return seeded;
+    return !fresh.equals(unseeded);
+  }
+
+  /// Undoes `setseed`.
+  public void forgetSeed() {
+    fresh = unseeded;
   }
 
   private static long mixed(long state) {

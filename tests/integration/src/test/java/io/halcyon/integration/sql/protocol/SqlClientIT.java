@@ -346,6 +346,14 @@ class SqlClientIT {
   }
 
   @Test
+  void theNextCallerOfAPooledSessionGetsNoSeededNumbers() {
+    String seeded = value(sql, "SELECT random() FROM (SELECT setseed(0.5) OFFSET 0) s");
+    sql.query("SELECT setseed(0.5)");
+
+    assertThat(value(sql, "SELECT random()")).isNotEqualTo(seeded);
+  }
+
+  @Test
   void aTransactionCannotSpanPooledCalls() {
     sql.update("CREATE TABLE spanned (id int PRIMARY KEY)");
     for (String open :
