@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// Merges posting lists at their shard. Not thread-safe.
 ///
 /// A search for many required terms reads only a {@link TermSelection}. That may suit just the rows
-/// that were sampled, so it is made anew whenever the search's cost has doubled.
+/// that were sampled, so it is made again whenever the search's cost has doubled.
 final class TermRowKeys implements RowKeys {
   /// What it costs to get and recheck a row, relative to reading an entry.
   private static final double ROW_COST = 8;

@@ -93,7 +93,7 @@ public final class KernelTable {
             KernelTable.<A>argument(arguments, 0), KernelTable.<B>argument(arguments, 1));
   }
 
-  /// Defines a strict function of two arguments that is created anew for each batch.
+  /// Defines a strict function of two arguments that is created for each batch.
   <A, B> void batches(
       String name, PhysicalType result, Function<SessionContext, RowFunction.Two<A, B>> functions) {
     vectors(name, new BatchKernel(session -> ofTwo(functions.apply(session)), result));
