@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
@@ -18,6 +19,7 @@ import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.catalog.CatalogLease;
 import io.halcyon.sql.engine.catalog.CatalogLeases;
 import io.halcyon.sql.engine.catalog.LayoutCache;
+import io.halcyon.sql.engine.catalog.SchemaChangeBarrier;
 import io.halcyon.sql.engine.catalog.TableCache;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.lock.SharedMetadataLocks;
@@ -225,6 +227,20 @@ class CatalogLeasesTest {
     assertThat(open.latest().snapshot().version()).isEqualTo(1);
     var _ = new CheckedStorage(stored, open).get(List.of(new byte[] {1}));
     assertThat(open.latest().snapshot().version()).isEqualTo(2);
+  }
+
+  @Test
+  void aSchemaChangeDoesNotCommitAfterItsFence() {
+    try (var barrier = new SchemaChangeBarrier(storage, leases, new Clock(), () -> false)) {
+      barrier.fenceAndAwaitLeases(Duration.ZERO);
+      pass(60_000);
+      StorageTransaction change = storage.begin(TransactionMode.DEFAULT);
+
+      assertThatExceptionOfType(HalcyonException.class)
+          .isThrownBy(() -> barrier.commitAndRemoveFence(change, Long.MAX_VALUE))
+          .extracting(HalcyonException::failure)
+          .isInstanceOf(Failure.MustRestart.class);
+    }
   }
 
   @Test
