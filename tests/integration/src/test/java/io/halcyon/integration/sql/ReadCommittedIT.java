@@ -325,7 +325,7 @@ class ReadCommittedIT {
   }
 
   @Test
-  void anOldIndexEntryOfADeletedRowIsNotCorruption() throws Exception {
+  void anOldIndexEntryOfADeletedRowIsNotCorruption() {
     sql.update(
         """
         CREATE TABLE crates (id int PRIMARY KEY, bay int, n int);
@@ -334,11 +334,13 @@ class ReadCommittedIT {
         CREATE FUNCTION in_bay() RETURNS bigint STABLE LANGUAGE sql AS 'SELECT sum(n) FROM crates WHERE bay = 1';
         CREATE FUNCTION in_all() RETURNS bigint LANGUAGE sql AS 'SELECT sum(n) FROM crates'
         """);
-    var removed =
-        after(
-            List.of("UPDATE crates SET bay = 2"),
-            second -> second.query("DELETE FROM crates RETURNING in_bay(), in_all()"));
-    assertThat(removed).hasSize(1);
+    // The stable function must see the row, of which the transaction has no version left.
+    assertThatThrownBy(() ->
+            after(
+                List.of("UPDATE crates SET bay = 2"),
+                second -> second.query("DELETE FROM crates RETURNING in_bay(), in_all()")))
+        .isInstanceOfSatisfying(
+            SqlException.class, e -> assertThat(e.sqlState()).isEqualTo("0A000"));
   }
 
   @ParameterizedTest
