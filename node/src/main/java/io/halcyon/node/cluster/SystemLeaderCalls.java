@@ -15,7 +15,6 @@ import io.halcyon.proto.internal.v1.RenewLeaseRequest;
 import io.halcyon.proto.internal.v1.RenewLeaseResponse;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
-import io.halcyon.proto.v1.ReplicaRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -24,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Sends calls to the system shard's leader. It follows leader hints, then tries every known
@@ -47,8 +47,31 @@ public final class SystemLeaderCalls {
     this.contacts = List.copyOf(contacts);
   }
 
+  /// A node that is new or has been away may not know the leader's address. It then tries the
+  /// replicas that the other nodes know.
   public RegisterResponse register(RegisterRequest request) {
-    return call(peers::register, request);
+    List<String> known = candidates();
+    List<String> notLeading = new ArrayList<>();
+    try {
+      return call(peers::register, request, known, notLeading::add);
+    } catch (HalcyonException e) {
+      if (!retriable(e.failure())) {
+        throw e;
+      }
+      List<String> others = new ArrayList<>();
+      for (String address : notLeading) {
+        try {
+          others.addAll(systemReplicas(peers.state(address)));
+        } catch (HalcyonException noState) {
+          e.addSuppressed(noState);
+        }
+      }
+      others.removeAll(known);
+      if (others.isEmpty()) {
+        throw e;
+      }
+      return call(peers::register, request, others, _ -> {});
+    }
   }
 
   public ActivateResponse activate(ActivateRequest request) {
@@ -73,8 +96,16 @@ public final class SystemLeaderCalls {
   }
 
   private <Q, A> A call(BiFunction<String, Q, A> method, Q request) {
+    return call(method, request, candidates(), _ -> {});
+  }
+
+  private <Q, A> A call(
+      BiFunction<String, Q, A> method,
+      Q request,
+      List<String> addresses,
+      Consumer<String> onNotLeader) {
     Set<String> tried = new LinkedHashSet<>();
-    List<String> toTry = candidates();
+    List<String> toTry = new ArrayList<>(addresses);
     toTry.sort(Comparator.comparing(inFlight::containsKey));
     HalcyonException last =
         new HalcyonException(new Failure.Unavailable("no node of the cluster is known"));
@@ -89,6 +120,9 @@ public final class SystemLeaderCalls {
         return answer;
       } catch (HalcyonException e) {
         last = e;
+        if (e.failure() instanceof Failure.NotLeader) {
+          onNotLeader.accept(address);
+        }
         if (e.failure() instanceof Failure.NotLeader(ShardId _, NodeId hint) && hint != null) {
           // Try the hinted leader next, unless it has a call in flight.
           int next = i + 1;
@@ -125,14 +159,19 @@ public final class SystemLeaderCalls {
     if (good != null) {
       addresses.add(good);
     }
-    view.shard(ShardId.SYSTEM)
-        .ifPresent(shard -> {
-          for (ReplicaRecord replica : shard.getReplicasList()) {
-            view.node(new NodeId(replica.getNode()))
-                .ifPresent(node -> addresses.add(node.getRpcAddress()));
-          }
-        });
+    addresses.addAll(systemReplicas(view.current()));
     addresses.addAll(contacts);
     return addresses;
+  }
+
+  private static List<String> systemReplicas(ClusterState state) {
+    return state.getShardsList().stream()
+        .filter(shard -> shard.getId() == ShardId.SYSTEM.value())
+        .limit(1)
+        .flatMap(shard -> shard.getReplicasList().stream())
+        .flatMap(replica ->
+            state.getNodesList().stream().filter(node -> node.getId() == replica.getNode()))
+        .map(NodeRecord::getRpcAddress)
+        .toList();
   }
 }

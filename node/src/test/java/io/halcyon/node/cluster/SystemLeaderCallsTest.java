@@ -6,6 +6,8 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.proto.internal.v1.RegisterRequest;
+import io.halcyon.proto.internal.v1.RegisterResponse;
 import io.halcyon.proto.internal.v1.RenewLeaseRequest;
 import io.halcyon.proto.internal.v1.RenewLeaseResponse;
 import io.halcyon.proto.v1.ClusterState;
@@ -32,12 +34,13 @@ class SystemLeaderCallsTest {
   private final CountDownLatch resume = new CountDownLatch(1);
   private volatile String leader = "n1:1";
   private volatile @Nullable String paused;
-  private final SystemLeaderCalls calls = new SystemLeaderCalls(peers(), view(), List.of());
+  private final SystemLeaderCalls calls = new SystemLeaderCalls(peers(), view(1), List.of());
 
-  private static ClusterView view() {
+  /// Returns a view in which the system shard is on three nodes, from `first` on.
+  private static ClusterView view(int first) {
     ClusterState.Builder state = ClusterState.newBuilder().setVersion(1);
     ShardRecord.Builder system = ShardRecord.newBuilder().setId(0);
-    for (int node = 1; node <= 3; node++) {
+    for (int node = first; node < first + 3; node++) {
       state.addNodes(NodeRecord.newBuilder().setId(node).setRpcAddress("n" + node + ":1"));
       system.addReplicas(ReplicaRecord.newBuilder().setNode(node));
     }
@@ -52,8 +55,13 @@ class SystemLeaderCallsTest {
             Peers.class.getClassLoader(),
             new Class<?>[] {Peers.class},
             (_, method, arguments) -> {
-              assertThat(method.getName()).isEqualTo("renewLease");
-              return renewed((String) arguments[0]);
+              if (method.getName().equals("state")) {
+                return view(4).current();
+              }
+              RenewLeaseResponse renewed = renewed((String) arguments[0]);
+              return method.getName().equals("register")
+                  ? RegisterResponse.newBuilder().setNodeId(7).build()
+                  : renewed;
             });
   }
 
@@ -76,6 +84,16 @@ class SystemLeaderCallsTest {
     assertThat(calls.renewLease(REQUEST).getGranted()).isTrue();
     assertThat(calls.renewLease(REQUEST).getGranted()).isTrue();
     assertThat(asked).containsExactly("n1:1", "n3:1", "n3:1");
+  }
+
+  @Test
+  void aNewOrLongAbsentNodeRegistersWithALeaderThatItDoesNotKnow() {
+    leader = "n5:1";
+    var newNode = new SystemLeaderCalls(peers(), new ClusterView(), List.of("n1:1"));
+
+    for (SystemLeaderCalls node : List.of(newNode, calls)) {
+      assertThat(node.register(RegisterRequest.getDefaultInstance()).getNodeId()).isEqualTo(7);
+    }
   }
 
   @Test

@@ -49,6 +49,8 @@ class CapacityIT {
 
   private void start() throws IOException {
     int number = nodes.size() + 1;
+    // The fifth knows only the first, which has no replica of the system shard by then.
+    List<String> join = addresses.subList(0, number == 5 ? 1 : 3);
     Node node =
         Node.start(
             NodeConfig.DEFAULT.at(
@@ -56,7 +58,7 @@ class CapacityIT {
                 addresses.get(number - 1),
                 addresses.get(number + 4),
                 "127.0.0.1:0",
-                new MembershipConfig(addresses.subList(0, 3), number <= 3 ? 3 : 0, 1, 3)),
+                new MembershipConfig(join, number <= 3 ? 3 : 0, 1, 3)),
             SystemClock.INSTANCE,
             NioSocketChannel::new,
             () ->
