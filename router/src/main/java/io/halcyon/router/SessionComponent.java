@@ -41,7 +41,9 @@ record SessionComponent(SqlServices services, SqlSessions grpcSessions, Feeds fe
         "halcyon.router.sql.prepared.bytes",
         "Bytes of prepared statements, portals, large settings and savepoints, estimated",
         services.prepared()::bytes);
-    SqlSessions grpcSessions = new SqlSessions(config.sql(), services, metrics.sql()::error);
+    SqlSessions grpcSessions =
+        new SqlSessions(
+            config.sql(), config.postgres().notificationBytesMax(), services, metrics.sql()::error);
     metrics.sql().watchConnections("grpc", grpcSessions::count, config.sql().sessionsMax());
     Feeds feeds =
         new Feeds(

@@ -47,6 +47,9 @@ public final class GrpcSqlSession implements OpenSession.Control {
   private static final Logger log = LoggerFactory.getLogger(GrpcSqlSession.class);
   private static final String DEFAULT_NAME = "halcyon";
 
+  /// Wakes an idle session to send notifications. Compared by identity; no request has this id.
+  private static final SqlRequest NOTIFIED = cancelOf(0);
+
   private final SqlResponseSink sink;
   private final SqlServices services;
   private final Consumer<String> errors;
@@ -59,6 +62,7 @@ public final class GrpcSqlSession implements OpenSession.Control {
   private final LargeRequests large;
   private final Set<Long> cancelled = ConcurrentHashMap.newKeySet();
   private final StatementCache statements = new StatementCache();
+  private final StreamNotifications notifications;
   private final Object lock = new Object();
 
   @GuardedBy("lock")
@@ -85,6 +89,7 @@ public final class GrpcSqlSession implements OpenSession.Control {
       Caller caller,
       ClientConnection connection,
       int sessionsMax,
+      int notificationBytesMax,
       Consumer<String> errors) {
     this.sessionsMax = sessionsMax;
     this.errors = errors;
@@ -94,6 +99,12 @@ public final class GrpcSqlSession implements OpenSession.Control {
     this.large = new LargeRequests(services.open().pool());
     this.services = services;
     this.processId = processId;
+    this.notifications =
+        new StreamNotifications(
+            sink,
+            notificationBytesMax,
+            () -> requests.add(Optional.of(NOTIFIED)),
+            this::terminateWith);
   }
 
   /// Queues a client request, or applies a cancel request at once.
@@ -229,10 +240,13 @@ public final class GrpcSqlSession implements OpenSession.Control {
     try (openSession) {
       SqlSession session = openSession.session();
       session.settings().connectionsMax(sessionsMax);
+      if (open.getNotifications()) {
+        notifications.enable(session);
+      }
       MessageClient client = new MessageClient(sink, this::nextWithinStatement, session::context);
       client.respondTo(first);
       session.settings().reportChanges(client);
-      send(first.getId(), SqlEnd.getDefaultInstance());
+      send(first.getId(), SqlEnd.newBuilder().setSupportsBegin(true).build());
       serveRequests(session, openSession, client);
     }
   }
@@ -255,6 +269,16 @@ public final class GrpcSqlSession implements OpenSession.Control {
       Thread.currentThread().interrupt();
       throw new ClientGone(e);
     }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // the marker equals other wake-ups
+  private @Nullable SqlRequest nextWhileIdle(SqlSession session) {
+    SqlRequest request = next();
+    while (request == NOTIFIED) {
+      notifications.sendPending(session);
+      request = next();
+    }
+    return request;
   }
 
   private SqlRequest nextWithinStatement() {
@@ -285,7 +309,7 @@ public final class GrpcSqlSession implements OpenSession.Control {
       try (var _ =
           session.startIdleTimeout(() ->
               terminateWith("the session was ended by idle_in_transaction_session_timeout"))) {
-        request = next();
+        request = nextWhileIdle(session);
       }
       if (request == null) {
         return;
@@ -354,10 +378,14 @@ public final class GrpcSqlSession implements OpenSession.Control {
     }
     session.settings().reportChanges(client);
     openSession.markIdle(false);
+    notifications.sendPending(session);
     send(id, end.setTransaction(transaction(session)).build());
   }
 
   private void execute(SqlExecute execute, SqlSession session, MessageClient client) {
+    if (execute.getBegin()) {
+      session.query("BEGIN", client);
+    }
     if (execute.getMoreExecutionsCount() > 0) {
       BatchRequest.run(execute, session, statements, client);
     } else if (execute.getParametersCount() == 0) {

@@ -20,13 +20,17 @@ public final class SqlSessions {
   private static final Duration RETRY_AFTER = Duration.ofMillis(500);
 
   private final SqlConfig config;
+  private final int notificationBytesMax;
   private final SqlServices services;
   private final Consumer<String> errors;
   private final Set<GrpcSqlSession> open = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
+  /// @param notificationBytesMax the maximum size of the notifications queued for one client
   /// @param errors receives the SQLSTATE of each error that is sent to a client
-  public SqlSessions(SqlConfig config, SqlServices services, Consumer<String> errors) {
+  public SqlSessions(
+      SqlConfig config, int notificationBytesMax, SqlServices services, Consumer<String> errors) {
+    this.notificationBytesMax = notificationBytesMax;
     this.errors = errors;
     this.config = config;
     this.services = services;
@@ -52,7 +56,7 @@ public final class SqlSessions {
     int number = services.processIds().getAsInt();
     GrpcSqlSession grpcSession =
         new GrpcSqlSession(
-            sink, services, number, caller, connection, config.sessionsMax(), errors);
+            sink, services, number, caller, connection, config.sessionsMax(), notificationBytesMax, errors);
     open.add(grpcSession);
     if (closed) {
       // `close` began after the check above, and may have missed this session.

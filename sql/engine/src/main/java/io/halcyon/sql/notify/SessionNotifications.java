@@ -114,7 +114,7 @@ public final class SessionNotifications implements NotificationChannels, AutoClo
     if (listener == null) {
       throw SqlError.unsupported("LISTEN over this protocol")
           .withHint(
-              "Connect to the router's PostgreSQL port (router.listen.postgres-port) to listen; NOTIFY works here.");
+              "Listen on the router's PostgreSQL port (router.listen.postgres-port), or in a gRPC session that accepts notifications; NOTIFY works here.");
     }
     changes.add(new Change(channel, true));
   }
