@@ -387,14 +387,19 @@ public final class OpenSession implements AutoCloseable {
     try {
       session.close();
     } finally {
-      closed = true;
-      memory.reservation().close();
-      OF_THREAD.remove();
-      try {
-        endTransactions.accept(identity.processId());
-      } finally {
-        registry.closed(identity.processId());
-      }
+      unlist();
+    }
+  }
+
+  /// Ends this handle, but leaves its session open for another. The session must hold nothing.
+  public void unlist() {
+    closed = true;
+    memory.reservation().close();
+    OF_THREAD.remove();
+    try {
+      endTransactions.accept(identity.processId());
+    } finally {
+      registry.closed(identity.processId());
     }
   }
 }

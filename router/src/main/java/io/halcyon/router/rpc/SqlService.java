@@ -6,13 +6,39 @@ import io.halcyon.proto.v1.SqlRequest;
 import io.halcyon.proto.v1.SqlResponse;
 import io.halcyon.router.sql.SqlSessions;
 
-/// The public SQL service. Its methods run on event loops and never block; each session blocks on
+/// The public SQL service. Its methods run on event loops and never block; each session and call blocks on
 /// its own thread.
 final class SqlService extends SqlGrpc.SqlImplBase {
   private final SqlSessions sessions;
 
   SqlService(SqlSessions sessions) {
     this.sessions = sessions;
+  }
+
+  @Override
+  public void execute(SqlExecuteRequest request, StreamObserver<SqlExecuteResponse> observer) {
+    Runnable cancel =
+        sessions.call(
+            request,
+            AuthInterceptor.caller(),
+            new ClientConnection(ClientAddress.remote(), ClientAddress.local()),
+            TracedCalls.parent(),
+            outcome -> respond(outcome, observer));
+    if (observer instanceof ServerCallStreamObserver<SqlExecuteResponse> call) {
+      // gRPC also calls it when the deadline passes.
+      call.setOnCancelHandler(cancel);
+    }
+  }
+
+  private static void respond(
+      SqlCall.Outcome outcome, StreamObserver<SqlExecuteResponse> observer) {
+    switch (outcome) {
+      case SqlCall.Outcome.Succeeded(var response) -> {
+        observer.onNext(response);
+        observer.onCompleted();
+      }
+      case SqlCall.Outcome.Failed(var error) -> observer.onError(SqlStatuses.exception(error));
+    }
   }
 
   @Override

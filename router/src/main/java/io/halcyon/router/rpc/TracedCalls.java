@@ -21,7 +21,7 @@ import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.rpc.trace.Tracing;
 import java.util.Set;
 
-/// Starts a span for each unary data call, and passes the `traceparent` of streaming calls to their
+/// Starts a span for each unary data call, and passes the `traceparent` of streaming calls and of SQL to their
 /// services.
 record TracedCalls(Tracing tracing) implements ServerInterceptor {
   private static final Context.Key<TraceSpan> SPAN = Context.keyWithDefault("span", TraceSpan.NONE);
@@ -37,6 +37,11 @@ record TracedCalls(Tracing tracing) implements ServerInterceptor {
   /// Returns the span of the unary call that is being served.
   static TraceSpan span() {
     return SPAN.get();
+  }
+
+  /// Returns the `traceparent` of the SQL call that is being served; empty if it has none.
+  static String parent() {
+    return PARENT.get();
   }
 
   /// Returns a request with its stream's parent, unless it has its own.
@@ -64,7 +69,8 @@ record TracedCalls(Tracing tracing) implements ServerInterceptor {
       return next.startCall(call, headers);
     }
     String parent = TraceHeader.of(headers);
-    if (method.getType() != MethodDescriptor.MethodType.UNARY) {
+    if (method.getType() != MethodDescriptor.MethodType.UNARY
+        || SqlGrpc.SERVICE_NAME.equals(method.getServiceName())) {
       return Contexts.interceptCall(
           Context.current().withValue(PARENT, parent), call, headers, next);
     }

@@ -45,7 +45,6 @@ public final class GrpcSqlSession implements OpenSession.Control {
   public static final int PIPELINED_MAX = 32;
 
   private static final Logger log = LoggerFactory.getLogger(GrpcSqlSession.class);
-  private static final String DEFAULT_NAME = "halcyon";
 
   /// Wakes an idle session to send notifications. Compared by identity; no request has this id.
   private static final SqlRequest NOTIFIED = cancelOf(0);
@@ -61,7 +60,6 @@ public final class GrpcSqlSession implements OpenSession.Control {
   private final BlockingQueue<Optional<SqlRequest>> requests = new LinkedBlockingQueue<>();
   private final LargeRequests large;
   private final Set<Long> cancelled = ConcurrentHashMap.newKeySet();
-  private final StatementCache statements = new StatementCache();
   private final StreamNotifications notifications;
   private final Object lock = new Object();
 
@@ -222,14 +220,10 @@ public final class GrpcSqlSession implements OpenSession.Control {
     }
     requireNewer(first);
     SqlOpen open = first.getOpen();
-    String user =
-        caller.authenticated()
-            ? caller.name()
-            : open.getUser().isEmpty() ? DEFAULT_NAME : open.getUser();
-    Caller named = new Caller(user, caller.authenticated(), caller.from());
+    Caller named = SqlServices.named(caller, open.getUser());
     OpenSession openSession;
     try {
-      TextValidation.require(open);
+      TextValidation.require(open.getUser(), open.getDatabase(), open.getSettingsMap());
       openSession =
           services.session(
               named, connection, open.getDatabase(), open.getSettingsMap(), processId, this);
@@ -243,7 +237,7 @@ public final class GrpcSqlSession implements OpenSession.Control {
       if (open.getNotifications()) {
         notifications.enable(session);
       }
-      MessageClient client = new MessageClient(sink, this::nextWithinStatement, session::context);
+      MessageClient client = new MessageClient(sink::send, this::nextWithinStatement, session::context);
       client.respondTo(first);
       session.settings().reportChanges(client);
       send(first.getId(), SqlEnd.newBuilder().setSupportsBegin(true).build());
@@ -304,6 +298,7 @@ public final class GrpcSqlSession implements OpenSession.Control {
   }
 
   private void serveRequests(SqlSession session, OpenSession openSession, MessageClient client) {
+    RequestExecutor executor = new RequestExecutor(services, session);
     while (!closeRequested || session.state() != SessionState.IDLE) {
       SqlRequest request;
       try (var _ =
@@ -317,7 +312,7 @@ public final class GrpcSqlSession implements OpenSession.Control {
       switch (request.getKindCase()) {
         case EXECUTE, DESCRIBE -> {
           requireNewer(request);
-          serveRequest(request, session, openSession, client);
+          serveRequest(request, executor, openSession, client);
         }
         case COPY_DATA, COPY_END, MAY_WRITE, CANCEL -> {
           // Leftovers of a failed statement, or a cancel request that has already taken effect.
@@ -332,7 +327,8 @@ public final class GrpcSqlSession implements OpenSession.Control {
   }
 
   private void serveRequest(
-      SqlRequest request, SqlSession session, OpenSession openSession, MessageClient client) {
+      SqlRequest request, RequestExecutor executor, OpenSession openSession, MessageClient client) {
+    SqlSession session = openSession.session();
     long id = request.getId();
     SqlExecute execute = request.getExecute();
     client.respondTo(request);
@@ -344,28 +340,10 @@ public final class GrpcSqlSession implements OpenSession.Control {
       current = id;
     }
     try {
-      large.begin(request, openSession.memory());
-      // A cancel that arrived after the request was dequeued found no running statement.
-      if (cancelled.remove(id) || disconnected || terminationReason != null) {
-        throw SqlError.cancelled();
+      SqlError error = executor.errorOf(() -> run(request, sql, executor, openSession, client));
+      if (error != null) {
+        end.setError(Errors.detail(error, sql));
       }
-      TextValidation.require(sql, "The statement");
-      openSession.memory().awaitParsing(sql);
-      if (request.hasExecute()) {
-        openSession.run(sql, request.getTraceparent(), () -> execute(execute, session, client));
-      } else {
-        client.send(
-            SqlResponse.newBuilder().setDescription(describe(request.getDescribe(), session)));
-      }
-    } catch (SqlError e) {
-      session.onStatementFailed();
-      end.setError(Errors.detail(services.forClient(session, e), sql));
-    } catch (ClientGone | MessageClient.OutOfOrder e) {
-      throw e;
-    } catch (RuntimeException | StackOverflowError | LinkageError | InvariantViolation e) {
-      log.atError().setCause(e).log("a statement broke");
-      session.onStatementFailed();
-      end.setError(Errors.detail(SqlError.unexpected(e), sql));
     } finally {
       synchronized (lock) {
         running = null;
@@ -382,23 +360,25 @@ public final class GrpcSqlSession implements OpenSession.Control {
     send(id, end.setTransaction(transaction(session)).build());
   }
 
-  private void execute(SqlExecute execute, SqlSession session, MessageClient client) {
-    if (execute.getBegin()) {
-      session.query("BEGIN", client);
+  private void run(
+      SqlRequest request,
+      String sql,
+      RequestExecutor executor,
+      OpenSession openSession,
+      MessageClient client) {
+    large.begin(request, openSession.memory());
+    // A cancel that arrived after the request was dequeued found no running statement.
+    if (cancelled.remove(request.getId()) || disconnected || terminationReason != null) {
+      throw SqlError.cancelled();
     }
-    if (execute.getMoreExecutionsCount() > 0) {
-      BatchRequest.run(execute, session, statements, client);
-    } else if (execute.getParametersCount() == 0) {
-      session.query(execute.getSql(), client);
+    TextValidation.require(sql, "The statement");
+    openSession.memory().awaitParsing(sql);
+    if (request.hasExecute()) {
+      openSession.run(
+          sql, request.getTraceparent(), () -> executor.execute(request.getExecute(), client));
     } else {
-      Parameters parameters = new Parameters(execute.getParametersList());
-      statements
-          .get(execute.getSql(), parameters.declared(session))
-          .run(
-              session,
-              types -> parameters.values(types, session),
-              2L * execute.getSerializedSize(),
-              client);
+      SqlDescription description = describe(request.getDescribe(), openSession.session());
+      client.send(SqlResponse.newBuilder().setDescription(description));
     }
   }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class MessageClient implements Client {
   private static final int COPY_BYTES = 1 << 20;
 
-  private final SqlResponseSink sink;
+  private final Consumer<SqlResponse> sink;
   private final Supplier<SqlRequest> requests;
   private final Supplier<SessionContext> context;
   private long id;
@@ -34,7 +34,7 @@ final class MessageClient implements Client {
 
   /// @param requests blocks until the client's next request arrives
   MessageClient(
-      SqlResponseSink sink, Supplier<SqlRequest> requests, Supplier<SessionContext> context) {
+      Consumer<SqlResponse> sink, Supplier<SqlRequest> requests, Supplier<SessionContext> context) {
     this.sink = sink;
     this.requests = requests;
     this.context = context;
@@ -62,7 +62,7 @@ final class MessageClient implements Client {
   }
 
   void send(SqlResponse.Builder response) {
-    sink.send(response.setId(id).build());
+    sink.accept(response.setId(id).build());
   }
 
   @Override

@@ -41,6 +41,15 @@ public record SqlServices(
     ClusterSessions clusterSessions,
     PreparedMemory prepared,
     SerializationFailures failures) {
+  private static final String DEFAULT_USER = "halcyon";
+
+  /// Returns a gRPC caller, with the user name that it claims unless it has logged in.
+  static Caller named(Caller caller, String claimed) {
+    return caller.authenticated()
+        ? caller
+        : new Caller(claimed.isEmpty() ? DEFAULT_USER : claimed, false, caller.from());
+  }
+
   /// Creates a session that the calling thread will serve. Blocks.
   ///
   /// @param database the name that the client sent; empty for the default database
@@ -53,7 +62,22 @@ public record SqlServices(
       Map<String, String> requestedSettings,
       int processId,
       OpenSession.Control control) {
-    SessionStartup startup = engine.admit(database, caller.name(), caller.authenticated());
+    SqlSession session =
+        unlisted(admit(caller, database), caller, connection, requestedSettings, processId);
+    return open.open(session, caller.from(), control);
+  }
+
+  SessionStartup admit(Caller caller, String database) {
+    return engine.admit(database, caller.name(), caller.authenticated());
+  }
+
+  /// Creates the session of a client that has been admitted, without listing it.
+  SqlSession unlisted(
+      SessionStartup startup,
+      Caller caller,
+      ClientConnection connection,
+      Map<String, String> requestedSettings,
+      int processId) {
     DatabaseDescriptor found = startup.database();
     Settings settings = new Settings(caller.name(), startup.settings(requestedSettings));
     settings.sources(startup.sources(requestedSettings));
@@ -72,7 +96,7 @@ public record SqlServices(
     SqlSession session = unlisted(settings, identity);
     SuperuserStatus.follow(session, startup.catalog());
     session.statistics().countIn(engine.counters());
-    return open.open(session, caller.from(), control);
+    return session;
   }
 
   /// Returns a statement's error as its client should see it. Called once for each error, just

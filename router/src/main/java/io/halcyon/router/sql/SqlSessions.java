@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/// Opens SQL sessions over gRPC, limits their number, and closes them. Thread-safe.
+/// Starts SQL sessions and unary calls over gRPC, limits their number, and closes them. Thread-safe.
 public final class SqlSessions {
   private static final Duration RETRY_AFTER = Duration.ofMillis(500);
 
@@ -24,12 +24,18 @@ public final class SqlSessions {
   private final SqlServices services;
   private final Consumer<String> errors;
   private final Set<GrpcSqlSession> open = ConcurrentHashMap.newKeySet();
+  private final Set<SqlCall> calls = ConcurrentHashMap.newKeySet();
+  private final TransactionStorage storage;
+  private final CallSessionPool pool;
   private volatile boolean closed;
 
   /// @param notificationBytesMax the maximum size of the notifications queued for one client
+  /// @param isLeased tells without a request that a version of the catalog is current
   /// @param errors receives the SQLSTATE of each error that is sent to a client
   public SqlSessions(
-      SqlConfig config, int notificationBytesMax, SqlServices services, Consumer<String> errors) {
+      SqlConfig config, int notificationBytesMax, SqlServices services, TransactionStorage storage, LongPredicate isLeased, Consumer<String> errors) {
+    this.storage = storage;
+    this.pool = new CallSessionPool(services, isLeased, config.sessionsMax());
     this.notificationBytesMax = notificationBytesMax;
     this.errors = errors;
     this.config = config;
@@ -41,17 +47,7 @@ public final class SqlSessions {
   /// @throws HalcyonException `Overloaded` if there are too many sessions, `Unavailable` during
   ///   shutdown
   public GrpcSqlSession open(SqlResponseSink sink, Caller caller, ClientConnection connection) {
-    if (closed) {
-      throw new HalcyonException(new Failure.Unavailable("the router is shutting down"));
-    }
-    if (open.size() >= config.sessionsMax()) {
-      errors.accept(SqlState.TOO_MANY_CONNECTIONS);
-      throw new HalcyonException(
-          new Failure.Overloaded(
-              "%d sessions of SQL are open already (router.sql.sessions-max)"
-                  .formatted(open.size()),
-              RETRY_AFTER));
-    }
+    requireRoom();
     Access access = services.access();
     int number = services.processIds().getAsInt();
     GrpcSqlSession grpcSession =
@@ -79,9 +75,58 @@ public final class SqlSessions {
     return grpcSession;
   }
 
-  /// Returns the number of open sessions.
+  /// Starts a unary call on its own virtual thread.
+  ///
+  /// @param done receives the outcome, on any thread
+  /// @return a task that cancels the call
+  public Runnable call(
+      SqlExecuteRequest request,
+      Caller caller,
+      ClientConnection connection,
+      String traceparent,
+      Consumer<SqlCall.Outcome> done) {
+    try {
+      requireRoom();
+    } catch (HalcyonException e) {
+      String state = closed ? SqlState.CANNOT_CONNECT_NOW : SqlState.TOO_MANY_CONNECTIONS;
+      done.accept(SqlCall.failed(new SqlError(state, e.failure().message())));
+      return () -> {};
+    }
+    SqlCall call = new SqlCall(request, caller, connection, services, pool, storage);
+    calls.add(call);
+    CallGuard.startThread(
+        "halcyon-sql-call",
+        () -> {
+          SqlCall.Outcome outcome;
+          try {
+            outcome = call.run(traceparent);
+          } finally {
+            calls.remove(call);
+          }
+          if (outcome instanceof SqlCall.Outcome.Failed(var error)) {
+            errors.accept(error.getCode());
+          }
+          done.accept(outcome);
+        });
+    return call::cancel;
+  }
+
+  private void requireRoom() {
+    if (closed) {
+      throw new HalcyonException(new Failure.Unavailable("the router is shutting down"));
+    }
+    if (count() >= config.sessionsMax()) {
+      errors.accept(SqlState.TOO_MANY_CONNECTIONS);
+      throw new HalcyonException(
+          new Failure.Overloaded(
+              "%d sessions of SQL are open already (router.sql.sessions-max)".formatted(count()),
+              RETRY_AFTER));
+    }
+  }
+
+  /// Returns the number of open sessions and running calls.
   public int count() {
-    return open.size();
+    return open.size() + calls.size();
   }
 
   /// Closes all sessions: idle ones at once, others when their transaction ends, and any that
@@ -91,9 +136,10 @@ public final class SqlSessions {
     open.forEach(GrpcSqlSession::closeWhenIdle);
     PhysicalClock clock = services.clock();
     long until = clock.monotonicNanos() + grace.toNanos();
-    while (!open.isEmpty() && clock.monotonicNanos() - until < 0) {
+    while (count() > 0 && clock.monotonicNanos() - until < 0) {
       LockSupport.parkNanos(5_000_000);
     }
     open.forEach(GrpcSqlSession::onDisconnect);
+    calls.forEach(call -> call.terminate(OpenSession.TerminationReason.ORDERED));
   }
 }

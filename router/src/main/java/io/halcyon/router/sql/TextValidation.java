@@ -17,11 +17,10 @@ final class TextValidation {
     }
   }
 
-  static void require(SqlOpen open) {
-    require(open.getUser(), "The user name");
-    require(open.getDatabase(), "The database name");
-    open.getSettingsMap()
-        .forEach((name, value) -> {
+  static void require(String user, String database, Map<String, String> settings) {
+    require(user, "The user name");
+    require(database, "The database name");
+    settings.forEach((name, value) -> {
           require(name, "The name of a setting");
           require(value, "Setting " + name);
         });

@@ -32,7 +32,9 @@ public record RequestFingerprint(long role, long request) {
     CALL(3),
     PROGRAM(4),
     /// An interactive transaction.
-    SESSION(5);
+    SESSION(5),
+    /// A unary SQL call.
+    SQL(6);
 
     private final int code;
 

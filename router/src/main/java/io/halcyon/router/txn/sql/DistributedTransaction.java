@@ -56,6 +56,8 @@ final class DistributedTransaction implements StorageTransaction {
   private final CoordinatedLocks locks;
   private final FragmentScans shardScans;
   private final SpillingWrites writeBuffer;
+  // Null unless the client has chosen the request id, and once the transaction has ended.
+  private @Nullable IdempotentRequest request;
   // Whether {@link #restart} has given the coordinator to another transaction.
   private boolean handedOver;
   private long commitNotBefore;
@@ -67,13 +69,15 @@ final class DistributedTransaction implements StorageTransaction {
   /// @param fanOut the session's counter of shard requests
   /// @param reservations supplies, on the owning thread, the memory reservation for the next rows
   ///   read
+  /// @param request null unless the client has chosen the request id
   DistributedTransaction(
       Transactions transactions,
       TransactionDriver driver,
       BulkAccess bulk,
       LongSupplier hlc,
       @Nullable FanOut fanOut,
-      Supplier<@Nullable MessageReservation> reservations) {
+      Supplier<@Nullable MessageReservation> reservations,
+      @Nullable IdempotentRequest request) {
     this(
         driver,
         new BlockingTxnClient(driver, reservations),
@@ -82,7 +86,7 @@ final class DistributedTransaction implements StorageTransaction {
         transactions.config(),
         transactions.spillBytes(),
         reservations);
-    driver.markRequestIdInternal();
+    this.request = request;
     driver.markKeysAsSql();
     driver.requests().setFanOut(fanOut);
   }
@@ -386,10 +390,16 @@ final class DistributedTransaction implements StorageTransaction {
   @Override
   public long commit(long notAfter) {
     boolean writes = coordinator.writes() > 0;
+    Value answer = request == null ? Value.EMPTY : request.answerOfCommit();
     TxnResult result =
         txnClient.execute(
-            new TxnCommand.Commit(Value.EMPTY, false, commitNotBefore, notAfter, commitChecks));
+            new TxnCommand.Commit(answer, request != null, commitNotBefore, notAfter, commitChecks));
     TxnResult.Committed committed = txnClient.expect(result, TxnResult.Committed.class);
+    if (request != null && coordinator.superseded()) {
+      // The engine must not act as if this transaction's changes had taken effect.
+      throw new HalcyonException(
+          new Failure.Unavailable("another call with this request id has committed"));
+    }
     commitAnswer = committed.answer();
     return writes ? committed.at() : 0;
   }
@@ -398,6 +408,10 @@ final class DistributedTransaction implements StorageTransaction {
   public void rollback() {
     if (!handedOver) {
       txnClient.rollback();
+      if (request != null) {
+        request.onTransactionEnd();
+        request = null;
+      }
     }
   }
 
@@ -413,8 +427,10 @@ final class DistributedTransaction implements StorageTransaction {
       txnClient.run(new TxnCommand.Restart(true));
     }
     handedOver = true;
-    return new DistributedTransaction(
-        driver, txnClient, bulk, hlc, config, spillBytes, reservations);
+    var next =
+        new DistributedTransaction(driver, txnClient, bulk, hlc, config, spillBytes, reservations);
+    next.request = request;
+    return next;
   }
 
   /// Asks the shards, because a conflict can come before the commit has verified the locks.

@@ -112,7 +112,16 @@ public final class TransactionStorage implements Storage {
 
   @Override
   public StorageTransaction beginForClient(TransactionMode mode) {
-    return begin(mode, transactions.config().ofSession(0), OpenSession::reservationOfThread);
+    CoordinatorConfig settings = transactions.config().ofSession(0);
+    IdempotentRequest request = IdempotentRequest.ofThread();
+    return request == null || mode.readOnly() || mode.readAt() != null
+        ? begin(mode, settings, OpenSession::reservationOfThread)
+        : begin(mode, 0, settings, OpenSession::reservationOfThread, request);
+  }
+
+  /// Gives the calling thread's transactions a client's request id, until the result is closed.
+  public IdempotentRequest beginRequest(RequestId id, RequestFingerprint fingerprint) {
+    return new IdempotentRequest(this, transactions, shards, id, fingerprint);
   }
 
   private StorageTransaction begin(
@@ -228,12 +237,17 @@ public final class TransactionStorage implements Storage {
       long readAt,
       CoordinatorConfig settings,
       Supplier<@Nullable MessageReservation> reservations) {
+    return begin(mode, readAt, settings, reservations, null);
+  }
+
+  private DistributedTransaction begin(
+      TransactionMode mode,
+      long readAt,
+      CoordinatorConfig settings,
+      Supplier<@Nullable MessageReservation> reservations,
+      @Nullable IdempotentRequest request) {
     BlockingTxnClient.awaitRing(shards);
     Isolation isolation = isolation(mode, readAt != 0);
-    Coordinator.Start start =
-        new Coordinator.Start(
-            transactions.nextRequestId(), Transactions.nextCoordinator(), null, isolation, readAt);
-    Strand strand = new Strand();
     boolean readOnly = mode.readOnly() || readAt != 0;
     TransactionMetadata metadata =
         new TransactionMetadata(
@@ -242,9 +256,18 @@ public final class TransactionStorage implements Storage {
             isolation,
             readOnly,
             OpenSession.ownerOfTransaction(transactions::sessionClosed));
-    TransactionDriver driver = transactions.begin(strand, settings, start, metadata);
+    TransactionDriver driver;
+    if (request == null) {
+      Coordinator.Start start =
+          new Coordinator.Start(
+              transactions.nextRequestId(), Transactions.nextCoordinator(), null, isolation, readAt);
+      driver = transactions.begin(new Strand(), settings, start, metadata);
+      driver.markRequestIdInternal();
+    } else {
+      driver = request.begin(settings, isolation, metadata);
+    }
     return new DistributedTransaction(
-        transactions, driver, bulk, hlc, OpenSession.fanOutOfThread(), reservations);
+        transactions, driver, bulk, hlc, OpenSession.fanOutOfThread(), reservations, request);
   }
 
   /// The router's internal reads, such as those of the catalog, never wait for memory, because the

@@ -148,9 +148,14 @@ public final class RetryPolicy {
     if (state.equals(SqlState.SERIALIZATION_FAILURE)) {
       return contention.lastAttempt() ? Cause.CONTENTION : Cause.OTHER_CONFLICT;
     }
-    boolean interrupts =
-        INTERRUPTING_STATES.contains(state) || INTERRUPTING_CLASSES.contains(state.substring(0, 2));
-    return interrupts && !error.isRaised() ? Cause.INTERRUPTION : Cause.RESULT;
+    return interrupts(state) && !error.isRaised() ? Cause.INTERRUPTION : Cause.RESULT;
+  }
+
+  /// Returns whether an SQLSTATE follows from the circumstances, not from the statement and the
+  /// data.
+  public static boolean interrupts(String state) {
+    return INTERRUPTING_STATES.contains(state)
+        || INTERRUPTING_CLASSES.contains(state.substring(0, 2));
   }
 
   /// Returns how the next attempt begins, and counts it; null if there is to be none.

@@ -1,0 +1,52 @@
+package io.halcyon.router.rpc;
+import io.grpc.Status;
+import io.grpc.Metadata;
+import io.grpc.protobuf.ProtoUtils;
+import com.google.protobuf.ByteString;
+
+/// Converts the SQL error of a unary call to a gRPC status with trailers. Stateless.
+final class SqlStatuses {
+  private static final Metadata.Key<String> SQLSTATE =
+      Metadata.Key.of("halcyon-sqlstate", Metadata.ASCII_STRING_MARSHALLER);
+  private static final Metadata.Key<SqlErrorDetail> DETAIL =
+      Metadata.Key.of(
+          "halcyon-sql-error-bin",
+          ProtoUtils.metadataMarshaller(SqlErrorDetail.getDefaultInstance()));
+
+  private SqlStatuses() {}
+
+  static StatusRuntimeException exception(SqlErrorDetail error) {
+    Metadata trailers = new Metadata();
+    trailers.put(SQLSTATE, error.getCode());
+    trailers.put(DETAIL, error);
+    String place = error.getStatement() == 0 ? "" : "statement " + error.getStatement() + ": ";
+    String description = error.getCode() + ": " + place + error.getMessage();
+    return code(error.getCode())
+        .toStatus()
+        .withDescription(description)
+        .asRuntimeException(trailers);
+  }
+
+  private static Status.Code code(String sqlState) {
+    return switch (sqlState) {
+      case SqlState.UNIQUE_VIOLATION -> Status.Code.ALREADY_EXISTS;
+      case SqlState.INSUFFICIENT_PRIVILEGE -> Status.Code.PERMISSION_DENIED;
+      case SqlState.STATEMENT_COMPLETION_UNKNOWN -> Status.Code.UNKNOWN;
+      case SqlState.LOCK_NOT_AVAILABLE -> Status.Code.ABORTED;
+      case SqlState.QUERY_CANCELED -> Status.Code.CANCELLED;
+      case SqlState.PROTOCOL_VIOLATION -> Status.Code.INVALID_ARGUMENT;
+      default ->
+          switch (sqlState.substring(0, 2)) {
+            case "0A" -> Status.Code.UNIMPLEMENTED;
+            case "22", "42" -> Status.Code.INVALID_ARGUMENT;
+            case "28" -> Status.Code.UNAUTHENTICATED;
+            case "3D" -> Status.Code.NOT_FOUND;
+            case "40" -> Status.Code.ABORTED;
+            case "53" -> Status.Code.RESOURCE_EXHAUSTED;
+            case "57" -> Status.Code.UNAVAILABLE;
+            case "58", "XX" -> Status.Code.INTERNAL;
+            default -> Status.Code.FAILED_PRECONDITION;
+          };
+    };
+  }
+}

@@ -1,0 +1,67 @@
+package io.halcyon.router.sql;
+import io.halcyon.sql.session.SqlSession;
+import java.net.InetSocketAddress;
+
+/// The session in which unary calls run, one at a time, with its cached statements and plans. Owned
+/// by the thread of its current call.
+final class CallSession {
+  private static final int KINDS_MAX = 200;
+  private static final int TEXT_MAX = 16 << 10;
+
+  /// All that a session's initial state depends on, apart from the catalog.
+  record Key(
+      Caller caller,
+      @Nullable InetSocketAddress client,
+      @Nullable InetSocketAddress server,
+      String database,
+      Map<String, String> settings) {}
+
+  private final Key key;
+  private final long catalogVersion;
+  private final SqlSession session;
+  private final RequestExecutor executor;
+  private final Map<String, StatementKind> kinds = new LinkedHashMap<>(16, 0.75f, true);
+
+  /// @throws SqlError if a setting is invalid
+  CallSession(SqlServices services, Key key, SessionStartup startup, int sessionsMax) {
+    this.key = key;
+    this.catalogVersion = startup.catalog().version();
+    this.session =
+        services.unlisted(
+            startup,
+            key.caller(),
+            new ClientConnection(key.client(), key.server()),
+            key.settings(),
+            services.processIds().getAsInt());
+    this.executor = new RequestExecutor(services, session);
+    session.settings().connectionsMax(sessionsMax);
+  }
+
+  Key key() {
+    return key;
+  }
+
+  /// Returns the version of the catalog against which the session was admitted.
+  long catalogVersion() {
+    return catalogVersion;
+  }
+
+  SqlSession session() {
+    return session;
+  }
+
+  RequestExecutor executor() {
+    return executor;
+  }
+
+  /// Returns the remembered kind of a text; null if it must be parsed.
+  @Nullable StatementKind knownKind(String sql) {
+    return kinds.get(sql);
+  }
+
+  void rememberKind(String sql, StatementKind kind) {
+    if (sql.length() <= TEXT_MAX && kinds.put(sql, kind) == null && kinds.size() > KINDS_MAX) {
+      kinds.remove(kinds.keySet().iterator().next());
+    }
+  }
+}
