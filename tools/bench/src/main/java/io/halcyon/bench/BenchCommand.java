@@ -1,6 +1,7 @@
 package io.halcyon.bench;
 
 import io.halcyon.bench.compare.CompareCommand;
+import io.halcyon.bench.drivers.DriversCommand;
 import io.halcyon.bench.everyday.EverydayCommand;
 import io.halcyon.bench.isolation.IsolationCommand;
 import io.halcyon.bench.scaleout.ScaleOutCommand;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     subcommands = {
       CompareCommand.class,
+      DriversCommand.class,
       KvCommand.class,
       TransferCommand.class,
       TpccCommand.class,
