@@ -43,10 +43,18 @@ final class BlockingResponseStream<A> {
     }
   }
 
+  /// Sends a message after [#awaitReady].
+  void send(A response, @Nullable MessageReservation reservation) {
+    awaitReady(reservation);
+    call.onNext(response);
+  }
+
+  /// Waits until the transport has room for a message.
+  ///
   /// @param reservation the memory that the sender holds meanwhile, if any; the call is abandoned
   ///   if the client stalls while other requests need that memory
   /// @throws ClientGone if the call has been cancelled or abandoned
-  void send(A response, @Nullable MessageReservation reservation) {
+  void awaitReady(@Nullable MessageReservation reservation) {
     lock.lock();
     try {
       while (!gone && !call.isReady()) {
@@ -67,7 +75,6 @@ final class BlockingResponseStream<A> {
     if (reservation != null) {
       reservation.markProgress();
     }
-    call.onNext(response);
   }
 
   void complete() {
