@@ -1,8 +1,11 @@
 package io.halcyon.router.rpc;
-import io.grpc.Status;
+
 import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
-import com.google.protobuf.ByteString;
+import io.halcyon.core.failure.SqlState;
+import io.halcyon.proto.v1.SqlErrorDetail;
 
 /// Converts the SQL error of a unary call to a gRPC status with trailers. Stateless.
 final class SqlStatuses {

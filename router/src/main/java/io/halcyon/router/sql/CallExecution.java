@@ -1,5 +1,25 @@
 package io.halcyon.router.sql;
+
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.InvariantViolation;
+import io.halcyon.core.failure.SqlState;
+import io.halcyon.proto.v1.SqlErrorDetail;
+import io.halcyon.proto.v1.SqlExecute;
+import io.halcyon.proto.v1.SqlExecuteRequest;
+import io.halcyon.proto.v1.SqlRequest;
+import io.halcyon.proto.v1.SqlResponse;
+import io.halcyon.router.activity.OpenSession;
+import io.halcyon.router.txn.sql.IdempotentRequest;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.Tablespaces;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.retry.RetryPolicy;
+import io.halcyon.sql.session.SessionState;
 import io.halcyon.sql.session.SqlSession;
+import io.halcyon.sql.storage.TableUses;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the statements of one unary call in its session.
 ///

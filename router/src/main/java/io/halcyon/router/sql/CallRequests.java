@@ -1,5 +1,21 @@
 package io.halcyon.router.sql;
+
+import java.io.IOException;
+import com.google.protobuf.CodedOutputStream;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.id.RequestId;
+import io.halcyon.core.idempotency.RequestFingerprint;
+import io.halcyon.proto.v1.SqlExecute;
+import io.halcyon.proto.v1.SqlExecuteRequest;
+import io.halcyon.proto.v1.SqlParameter;
+import io.halcyon.proto.v1.SqlParameterRow;
+import io.halcyon.proto.v1.SqlStatement;
+import io.halcyon.proto.v1.SqlValue;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.type.Types;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
 
 /// Converts the request of a unary call to the forms that sessions and transactions take.
 /// Stateless.

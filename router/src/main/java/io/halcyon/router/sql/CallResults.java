@@ -1,5 +1,23 @@
 package io.halcyon.router.sql;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnknownFieldSet;
+import io.halcyon.core.failure.InvariantViolation;
+import io.halcyon.core.failure.SqlState;
+import io.halcyon.proto.v1.SqlExecuteResponse;
+import io.halcyon.proto.v1.SqlNotice;
+import io.halcyon.proto.v1.SqlResponse;
+import io.halcyon.proto.v1.SqlResult;
+import io.halcyon.proto.v1.SqlRow;
+import io.halcyon.proto.v1.SqlRows;
+import io.halcyon.proto.v1.SqlValue;
+import io.halcyon.proto.v1.SqlValues;
+import io.halcyon.router.activity.RequestMemory;
+import io.halcyon.rpc.memory.MessageMemoryPool;
+import io.halcyon.sql.error.SqlError;
+import java.util.ArrayList;
+import java.util.List;
 
 /// Collects a session's responses as the response to a unary call. Rows are encoded as they arrive,
 /// because their messages take many times the memory. Owned by the call's thread.

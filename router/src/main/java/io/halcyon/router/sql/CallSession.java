@@ -1,6 +1,13 @@
 package io.halcyon.router.sql;
+
+import io.halcyon.router.access.Caller;
+import io.halcyon.sql.auth.login.SessionStartup;
+import io.halcyon.sql.context.ClientConnection;
 import io.halcyon.sql.session.SqlSession;
 import java.net.InetSocketAddress;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The session in which unary calls run, one at a time, with its cached statements and plans. Owned
 /// by the thread of its current call.

@@ -1,5 +1,19 @@
 package io.halcyon.router.sql;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.halcyon.sql.auth.login.SessionStartup;
+import io.halcyon.sql.session.Timeouts;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
 /// Keeps the sessions of unary calls, so that the next call of the same connection finds its plans.
 ///
 /// An idle session is in its initial state, holds nothing in the cluster, and is not listed. It is

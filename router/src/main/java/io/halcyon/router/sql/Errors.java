@@ -1,5 +1,6 @@
 package io.halcyon.router.sql;
 
+import com.google.protobuf.ByteString;
 import io.halcyon.proto.v1.SqlErrorDetail;
 import io.halcyon.sql.error.SqlError;
 import java.util.function.Consumer;

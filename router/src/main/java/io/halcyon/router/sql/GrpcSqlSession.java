@@ -2,7 +2,6 @@ package io.halcyon.router.sql;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.failure.Failure;
-import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.proto.v1.SqlCancel;
 import io.halcyon.proto.v1.SqlDescribe;

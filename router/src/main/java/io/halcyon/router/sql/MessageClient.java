@@ -17,6 +17,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.value.Batch;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

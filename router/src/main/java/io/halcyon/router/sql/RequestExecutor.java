@@ -1,7 +1,14 @@
 package io.halcyon.router.sql;
-import io.halcyon.sql.session.SqlSession;
+
+import io.halcyon.core.failure.InvariantViolation;
+import io.halcyon.proto.v1.SqlExecute;
 import io.halcyon.sql.context.Client;
 import io.halcyon.sql.context.Client.ClientGone;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.session.SqlSession;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Runs the statements of gRPC requests in one session, for streams and unary calls alike. Owned by
 /// the thread that serves the session.

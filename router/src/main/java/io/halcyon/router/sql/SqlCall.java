@@ -1,5 +1,26 @@
 package io.halcyon.router.sql;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
+import io.halcyon.core.idempotency.RequestFingerprint;
+import io.halcyon.proto.v1.SqlErrorDetail;
+import io.halcyon.proto.v1.SqlExecuteRequest;
+import io.halcyon.proto.v1.SqlExecuteResponse;
+import io.halcyon.router.access.Caller;
+import io.halcyon.router.activity.OpenSession;
+import io.halcyon.router.activity.RequestMemory;
+import io.halcyon.router.txn.sql.TransactionStorage;
+import io.halcyon.rpc.memory.MessageMemoryPool;
+import io.halcyon.sql.context.ClientConnection;
+import io.halcyon.sql.engine.transaction.SqlFailureTranslator;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.session.SessionState;
 import io.halcyon.sql.session.SqlSession;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// One unary SQL call. While it runs it is a session like any other: it is listed, counts against
 /// the limits on sessions, and can be cancelled or terminated.

@@ -4,16 +4,21 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.proto.v1.SqlExecuteRequest;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
+import io.halcyon.router.activity.OpenSession;
+import io.halcyon.router.txn.sql.TransactionStorage;
 import io.halcyon.rpc.CallGuard;
 import io.halcyon.sql.context.ClientConnection;
 import io.halcyon.sql.error.SqlError;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /// Starts SQL sessions and unary calls over gRPC, limits their number, and closes them. Thread-safe.
 public final class SqlSessions {
@@ -27,14 +32,16 @@ public final class SqlSessions {
   private final Set<SqlCall> calls = ConcurrentHashMap.newKeySet();
   private final TransactionStorage storage;
   private final CallSessionPool pool;
+  private final ScheduledExecutorService timers;
   private volatile boolean closed;
 
   /// @param notificationBytesMax the maximum size of the notifications queued for one client
   /// @param isLeased tells without a request that a version of the catalog is current
   /// @param errors receives the SQLSTATE of each error that is sent to a client
   public SqlSessions(
-      SqlConfig config, int notificationBytesMax, SqlServices services, TransactionStorage storage, LongPredicate isLeased, Consumer<String> errors) {
+      SqlConfig config, int notificationBytesMax, SqlServices services, TransactionStorage storage, LongPredicate isLeased, ScheduledExecutorService timers, Consumer<String> errors) {
     this.storage = storage;
+    this.timers = timers;
     this.pool = new CallSessionPool(services, isLeased, config.sessionsMax());
     this.notificationBytesMax = notificationBytesMax;
     this.errors = errors;
@@ -122,6 +129,11 @@ public final class SqlSessions {
               "%d sessions of SQL are open already (router.sql.sessions-max)".formatted(count()),
               RETRY_AFTER));
     }
+  }
+
+  /// Returns the event loop for the timers of sessions.
+  public ScheduledExecutorService timers() {
+    return timers;
   }
 
   /// Returns the number of open sessions and running calls.

@@ -1,6 +1,15 @@
 package io.halcyon.router.sql;
+
+import io.halcyon.core.failure.SqlState;
+import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.RoutineStatement;
+import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.TransactionStatement;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.parser.Scripts;
+import java.util.List;
 
 /// What a unary call must know about a statement before it runs it.
 enum StatementKind {

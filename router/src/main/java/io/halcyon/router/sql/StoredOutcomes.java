@@ -1,5 +1,14 @@
 package io.halcyon.router.sql;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.UnsafeByteOperations;
+import io.halcyon.core.failure.SqlState;
+import io.halcyon.proto.v1.SqlErrorDetail;
+import io.halcyon.proto.v1.SqlExecuteResponse;
+import io.halcyon.sql.error.SqlError;
 
 /// Encodes the outcome of a unary call for the anchor of its request id. Layout: `1 |
 /// SqlExecuteResponse` or `2 | SqlErrorDetail`. Stateless.

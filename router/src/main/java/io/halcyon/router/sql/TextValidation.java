@@ -1,8 +1,8 @@
 package io.halcyon.router.sql;
 
 import io.halcyon.core.failure.SqlState;
-import io.halcyon.proto.v1.SqlOpen;
 import io.halcyon.sql.error.SqlError;
+import java.util.Map;
 
 /// Keeps NUL out of SQL text that arrives over gRPC. PostgreSQL's protocol cannot carry it, so a
 /// dump that contained it would not restore. Protobuf has already validated the UTF-8.

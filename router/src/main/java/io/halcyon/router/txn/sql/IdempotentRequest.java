@@ -1,7 +1,38 @@
 package io.halcyon.router.txn.sql;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.InvariantViolation;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.id.RequestId;
+import io.halcyon.core.idempotency.RequestFingerprint;
+import io.halcyon.core.idempotency.StoredResponse;
+import io.halcyon.core.key.KeyOrder;
+import io.halcyon.router.activity.OpenSession;
+import io.halcyon.router.txn.BlockingTxnClient;
+import io.halcyon.router.txn.Strand;
+import io.halcyon.router.txn.TransactionDriver;
+import io.halcyon.router.txn.TransactionMetadata;
+import io.halcyon.router.txn.Transactions;
+import io.halcyon.router.txn.shard.TxnShardClient;
+import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.statement.StackDepth;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.txn.coordinator.Isolation;
+import io.halcyon.txn.coordinator.Coordinator;
+import io.halcyon.txn.coordinator.CoordinatorConfig;
+import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.TxnId;
+import io.halcyon.txn.record.TxnOutcome;
+import io.halcyon.txn.record.TxnRef;
+import io.halcyon.txn.record.Value;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// An SQL request whose client has chosen its id, so that it commits at most once on any router
 /// (docs/internals/two-phase-commit.md#request-ids).

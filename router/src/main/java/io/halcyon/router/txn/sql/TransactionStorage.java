@@ -2,6 +2,8 @@ package io.halcyon.router.txn.sql;
 
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.Staleness;
+import io.halcyon.core.id.RequestId;
+import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.core.sequence.SequenceSpec;
 import io.halcyon.core.sequence.SequenceState;
 import io.halcyon.router.activity.LockKind;
