@@ -393,6 +393,8 @@ public final class OpenSession implements AutoCloseable {
 
   /// Ends this handle, but leaves its session open for another. The session must hold nothing.
   public void unlist() {
+    // The callback would retain the control, and with it the last request.
+    session.setCancelCallback(() -> {});
     closed = true;
     memory.reservation().close();
     OF_THREAD.remove();

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// The session in which unary calls run, one at a time, with its cached statements and plans. Owned
 /// by the thread of its current call.
 final class CallSession {
-  private static final int KINDS_MAX = 200;
-  private static final int TEXT_MAX = 16 << 10;
+  private static final int KINDS_MAX = 128;
+  private static final int TEXT_MAX = 4 << 10;
 
   /// All that a session's initial state depends on, apart from the catalog.
   record Key(

@@ -95,6 +95,9 @@ final class DistributedTransaction implements StorageTransaction {
         transactions.spillBytes(),
         reservations);
     this.request = request;
+    if (request == null) {
+      driver.markRequestIdInternal();
+    }
     driver.markKeysAsSql();
     driver.requests().setFanOut(fanOut);
   }

@@ -291,7 +291,7 @@ final class QuerySnapshot implements StorageSnapshot, UncoordinatedQuery {
             new TransactionMetadata("", "sql", isolation, true, session, staleMillis));
     var begun =
         new DistributedTransaction(
-            transactions, driver, bulk, () -> 0, fanOut, OpenSession::reservationOfThread);
+            transactions, driver, bulk, () -> 0, fanOut, OpenSession::reservationOfThread, null);
     begun.setInitialSnapshot(reader.readAt());
     coordinated = begun;
     transactions.unregister(this);

@@ -264,7 +264,6 @@ public final class TransactionStorage implements Storage {
           new Coordinator.Start(
               transactions.nextRequestId(), Transactions.nextCoordinator(), null, isolation, readAt);
       driver = transactions.begin(new Strand(), settings, start, metadata);
-      driver.markRequestIdInternal();
     } else {
       driver = request.begin(settings, isolation, metadata);
     }
