@@ -22,41 +22,20 @@ const [router] = (process.env.HALCYON_ROUTER ?? '127.0.0.1:7400').split(',');
 const kv = new Kv(router, grpc.credentials.createInsecure());
 const sql = new Sql(router, grpc.credentials.createInsecure());
 
-const withDeadline = () => ({ deadline: Date.now() + TIMEOUT_MILLIS });
-const call = (method, request) => promisify(kv[method]).call(kv, request, withDeadline());
+const call = (service, method, request) =>
+  promisify(service[method]).call(service, request, { deadline: Date.now() + TIMEOUT_MILLIS });
 
-/** Runs one statement in a session of its own. Returns the rows as arrays of strings and nulls. */
+/** Runs one statement, and returns its rows as arrays. Integers are strings, since they have 64 bits. */
 async function query(text, ...values) {
-  const session = sql.session(withDeadline());
-  const parameters = values.map((value) => ({ text: String(value) }));
-  session.write({ id: 1, open: {} });
-  session.write({ id: 2, execute: { sql: text, parameters, asText: true } });
-  session.end();
-
-  const rows = [];
-  let answered = false;
-  for await (const response of session) {
-    if (response.kind === 'rows') {
-      // Rows arrive column by column, with one bit per row for NULL.
-      const { count, columns } = response.rows;
-      for (let i = 0; i < count; i++) {
-        const isNull = (column) => column.nulls[i >> 3] & (1 << (i & 7));
-        rows.push(columns.map((column) => (isNull(column) ? null : column.texts.values[i])));
-      }
-    } else if (response.kind === 'end') {
-      const { error } = response.end;
-      if (error) throw new Error(`${error.code}: ${error.message}`);
-      answered = response.id === '2';
-    }
-  }
-  if (!answered) throw new Error('the router shut down before it ran the statement');
-  return rows;
+  const parameters = values.map((value) => (value === null ? {} : { text: String(value) }));
+  const { results } = await call(sql, 'execute', { sql: text, parameters });
+  return results[0].rows.map((row) => row.values.map((value) => (value.kind ? value[value.kind] : null)));
 }
 
 try {
   const key = Buffer.from('example/node/greeting');
-  await call('put', { key, value: Buffer.from('hello') });
-  const { found } = await call('get', { key });
+  await call(kv, 'put', { key, value: Buffer.from('hello') });
+  const { found } = await call(kv, 'get', { key });
   console.log(`${found.key} = ${found.value}`);
 
   await query('CREATE TABLE IF NOT EXISTS example_cities (name text PRIMARY KEY, river text)');
@@ -64,6 +43,9 @@ try {
   for (const [name, river] of await query('SELECT name, river FROM example_cities ORDER BY 1')) {
     console.log(`${name} is on the ${river}`);
   }
+  await query('INSERT INTO example_cities VALUES ($1, $2)', 'Bern', null).catch((error) =>
+    console.log(grpc.status[error.code], error.metadata.get('halcyon-sqlstate')[0]),
+  );
 } finally {
   kv.close();
   sql.close();
