@@ -43,7 +43,13 @@ record SessionComponent(SqlServices services, SqlSessions grpcSessions, Feeds fe
         services.prepared()::bytes);
     SqlSessions grpcSessions =
         new SqlSessions(
-            config.sql(), config.postgres().notificationBytesMax(), services, sql.storage(), sql.engine()::isLeased, context.loops().next(), metrics.sql()::error);
+            config.sql(),
+            config.postgres().notificationBytesMax(),
+            services,
+            sql.storage(),
+            sql.engine()::isLeased,
+            context.loops().next(),
+            metrics.sql()::error);
     metrics.sql().watchConnections("grpc", grpcSessions::count, config.sql().sessionsMax());
     Feeds feeds =
         new Feeds(

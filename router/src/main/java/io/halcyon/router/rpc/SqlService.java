@@ -12,8 +12,8 @@ import io.halcyon.router.sql.SqlSessions;
 import io.halcyon.rpc.ClientAddress;
 import io.halcyon.sql.context.ClientConnection;
 
-/// The public SQL service. Its methods run on event loops and never block; each session and call blocks on
-/// its own thread.
+/// The public SQL service. Its methods run on event loops and never block; each session and call
+/// blocks on its own thread.
 final class SqlService extends SqlGrpc.SqlImplBase {
   private final SqlSessions sessions;
   private final ResponsePacker.Timer timer;

@@ -21,8 +21,8 @@ import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.rpc.trace.Tracing;
 import java.util.Set;
 
-/// Starts a span for each unary data call, and passes the `traceparent` of streaming calls and of SQL to their
-/// services.
+/// Starts a span for each unary data call, and passes the `traceparent` of streaming calls and of
+/// SQL to their services.
 record TracedCalls(Tracing tracing) implements ServerInterceptor {
   private static final Context.Key<TraceSpan> SPAN = Context.keyWithDefault("span", TraceSpan.NONE);
   private static final Context.Key<String> PARENT = Context.keyWithDefault("traceparent", "");

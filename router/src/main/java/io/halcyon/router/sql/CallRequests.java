@@ -1,6 +1,5 @@
 package io.halcyon.router.sql;
 
-import java.io.IOException;
 import com.google.protobuf.CodedOutputStream;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.id.RequestId;
@@ -13,6 +12,7 @@ import io.halcyon.proto.v1.SqlStatement;
 import io.halcyon.proto.v1.SqlValue;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.type.Types;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -236,7 +236,8 @@ public final class GrpcSqlSession implements OpenSession.Control {
       if (open.getNotifications()) {
         notifications.enable(session);
       }
-      MessageClient client = new MessageClient(sink::send, this::nextWithinStatement, session::context);
+      MessageClient client =
+          new MessageClient(sink::send, this::nextWithinStatement, session::context);
       client.respondTo(first);
       session.settings().reportChanges(client);
       send(first.getId(), SqlEnd.newBuilder().setSupportsBegin(true).build());

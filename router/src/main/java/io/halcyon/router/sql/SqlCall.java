@@ -25,8 +25,7 @@ import org.slf4j.LoggerFactory;
 /// One unary SQL call. While it runs it is a session like any other: it is listed, counts against
 /// the limits on sessions, and can be cancelled or terminated.
 ///
-/// It runs on its own thread. Other threads call the methods of {@link
-/// OpenSession.Control}.
+/// It runs on its own thread. Other threads call the methods of {@link OpenSession.Control}.
 public final class SqlCall implements OpenSession.Control {
   private static final Logger log = LoggerFactory.getLogger(SqlCall.class);
 
@@ -101,7 +100,8 @@ public final class SqlCall implements OpenSession.Control {
                   connection.client(),
                   connection.server(),
                   request.getDatabase(),
-                  request.getSettingsMap())), traceparent);
+                  request.getSettingsMap())),
+          traceparent);
     } catch (SqlError e) {
       return failed(e);
     } catch (HalcyonException e) {
@@ -133,7 +133,8 @@ public final class SqlCall implements OpenSession.Control {
 
   private Outcome execute(CallSession pooled, OpenSession open, String traceparent) {
     SqlSession session = pooled.session();
-    var execution = new CallExecution(request, traceparent, services, pooled, open, () -> cancelled);
+    var execution =
+        new CallExecution(request, traceparent, services, pooled, open, () -> cancelled);
     synchronized (this) {
       session.beginRequest();
       running = session;
@@ -156,8 +157,7 @@ public final class SqlCall implements OpenSession.Control {
     return new Outcome.Failed(execution.detail(error));
   }
 
-  private Outcome respond(
-      CallExecution execution, CallSession pooled, OpenSession open) {
+  private Outcome respond(CallExecution execution, CallSession pooled, OpenSession open) {
     if (cancelled) {
       throw SqlError.cancelled();
     }

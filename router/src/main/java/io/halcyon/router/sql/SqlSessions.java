@@ -20,7 +20,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
-/// Starts SQL sessions and unary calls over gRPC, limits their number, and closes them. Thread-safe.
+/// Starts SQL sessions and unary calls over gRPC, limits their number, and closes them.
+/// Thread-safe.
 public final class SqlSessions {
   private static final Duration RETRY_AFTER = Duration.ofMillis(500);
 
@@ -39,7 +40,13 @@ public final class SqlSessions {
   /// @param isLeased tells without a request that a version of the catalog is current
   /// @param errors receives the SQLSTATE of each error that is sent to a client
   public SqlSessions(
-      SqlConfig config, int notificationBytesMax, SqlServices services, TransactionStorage storage, LongPredicate isLeased, ScheduledExecutorService timers, Consumer<String> errors) {
+      SqlConfig config,
+      int notificationBytesMax,
+      SqlServices services,
+      TransactionStorage storage,
+      LongPredicate isLeased,
+      ScheduledExecutorService timers,
+      Consumer<String> errors) {
     this.storage = storage;
     this.timers = timers;
     this.pool = new CallSessionPool(services, isLeased, config.sessionsMax());
@@ -59,7 +66,14 @@ public final class SqlSessions {
     int number = services.processIds().getAsInt();
     GrpcSqlSession grpcSession =
         new GrpcSqlSession(
-            sink, services, number, caller, connection, config.sessionsMax(), notificationBytesMax, errors);
+            sink,
+            services,
+            number,
+            caller,
+            connection,
+            config.sessionsMax(),
+            notificationBytesMax,
+            errors);
     open.add(grpcSession);
     if (closed) {
       // `close` began after the check above, and may have missed this session.

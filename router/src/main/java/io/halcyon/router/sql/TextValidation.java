@@ -21,9 +21,9 @@ final class TextValidation {
     require(user, "The user name");
     require(database, "The database name");
     settings.forEach((name, value) -> {
-          require(name, "The name of a setting");
-          require(value, "Setting " + name);
-        });
+      require(name, "The name of a setting");
+      require(value, "Setting " + name);
+    });
   }
 
   static SqlError containsNul(String place) {

@@ -404,7 +404,8 @@ final class DistributedTransaction implements StorageTransaction {
     Value answer = request == null ? Value.EMPTY : request.answerOfCommit();
     TxnResult result =
         txnClient.execute(
-            new TxnCommand.Commit(answer, request != null, commitNotBefore, notAfter, commitChecks));
+            new TxnCommand.Commit(
+                answer, request != null, commitNotBefore, notAfter, commitChecks));
     TxnResult.Committed committed = txnClient.expect(result, TxnResult.Committed.class);
     if (request != null && coordinator.superseded()) {
       // The engine must not act as if this transaction's changes had taken effect.

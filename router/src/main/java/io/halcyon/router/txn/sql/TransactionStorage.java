@@ -262,7 +262,11 @@ public final class TransactionStorage implements Storage {
     if (request == null) {
       Coordinator.Start start =
           new Coordinator.Start(
-              transactions.nextRequestId(), Transactions.nextCoordinator(), null, isolation, readAt);
+              transactions.nextRequestId(),
+              Transactions.nextCoordinator(),
+              null,
+              isolation,
+              readAt);
       driver = transactions.begin(new Strand(), settings, start, metadata);
     } else {
       driver = request.begin(settings, isolation, metadata);

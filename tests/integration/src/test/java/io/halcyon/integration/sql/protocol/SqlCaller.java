@@ -44,18 +44,18 @@ final class SqlCaller implements AutoCloseable {
   }
 
   static SqlExecuteRequest.Builder request(String sql, @Nullable Object... parameters) {
-    return SqlExecuteRequest.newBuilder().setSql(sql).addAllParameters(values(parameters));
+    return SqlExecuteRequest.newBuilder().setSql(sql).addAllParameters(sqlValues(parameters));
   }
 
   static SqlStatement statement(String sql, @Nullable Object... parameters) {
-    return SqlStatement.newBuilder().setSql(sql).addAllParameters(values(parameters)).build();
+    return SqlStatement.newBuilder().setSql(sql).addAllParameters(sqlValues(parameters)).build();
   }
 
   static SqlExecuteRequest.Builder batch(SqlStatement... statements) {
     return SqlExecuteRequest.newBuilder().addAllBatch(List.of(statements));
   }
 
-  static List<SqlValue> values(@Nullable Object... objects) {
+  static List<SqlValue> sqlValues(@Nullable Object... objects) {
     List<SqlValue> values = new ArrayList<>();
     for (Object each : objects) {
       SqlValue.Builder value = SqlValue.newBuilder();

@@ -20,7 +20,6 @@ import io.halcyon.router.ListenConfig;
 import io.halcyon.router.Router;
 import io.halcyon.router.RouterConfig;
 import io.halcyon.rpc.FreePorts;
-import org.junit.jupiter.api.Order;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.FileSearch;
 import io.halcyon.testkit.Halcyon;
@@ -30,7 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -149,16 +149,20 @@ class SqlRequestIdsIT {
 
   @Test
   void theOrderOfSettingsIsNoPartOfTheRequest() {
-    var request = withId(request("SELECT random()").putSettings("a.a", "1").putSettings("b.b", "2"));
+    var request =
+        withId(request("SELECT random()").putSettings("a.a", "1").putSettings("b.b", "2"));
     String value = first.value(request);
 
-    assertThat(second.value(request.clearSettings().putSettings("b.b", "2").putSettings("a.a", "1")))
+    assertThat(
+            second.value(request.clearSettings().putSettings("b.b", "2").putSettings("a.a", "1")))
         .isEqualTo(value);
   }
 
   @Test
   void anErrorIsFinalUnlessItIsTransient() {
-    first.run("CREATE TABLE stock (k int PRIMARY KEY, n int CHECK (n >= 0))", "INSERT INTO stock VALUES (1, 0)");
+    first.run(
+        "CREATE TABLE stock (k int PRIMARY KEY, n int CHECK (n >= 0))",
+        "INSERT INTO stock VALUES (1, 0)");
     var take = withId(request("UPDATE stock SET n = n - $1", 1));
 
     SqlErrorDetail error = detail(first.fails("23514", take));
@@ -201,12 +205,19 @@ class SqlRequestIdsIT {
         "CREATE PROCEDURE step() LANGUAGE plpgsql AS 'BEGIN INSERT INTO steps VALUES (1); COMMIT; END'");
 
     for (String sql :
-        List.of("CREATE INDEX ON steps (k)", "ANALYZE steps", "ALTER SYSTEM SET work_mem = 99", "COMMIT")) {
-      first.fails("0A000", withId(batch(statement("INSERT INTO steps VALUES (1)"), statement(sql))));
+        List.of(
+            "CREATE INDEX ON steps (k)",
+            "ANALYZE steps",
+            "ALTER SYSTEM SET work_mem = 99",
+            "COMMIT")) {
+      first.fails(
+          "0A000", withId(batch(statement("INSERT INTO steps VALUES (1)"), statement(sql))));
     }
     first.fails("2D000", withId(request("CALL step()")));
-    first.fails("54000", withId(request("INSERT INTO steps VALUES (1) RETURNING repeat('x', 2000000)")));
-    first.fails("25006", withId(request("NOTIFY news").putSettings("default_transaction_read_only", "on")));
+    first.fails(
+        "54000", withId(request("INSERT INTO steps VALUES (1) RETURNING repeat('x', 2000000)")));
+    first.fails(
+        "25006", withId(request("NOTIFY news").putSettings("default_transaction_read_only", "on")));
     assertReplayed(request("DO $$ BEGIN ALTER TABLE steps ADD v float DEFAULT random(); END $$"));
     assertReplayed(request("SELECT repeat('x', 1000000)"));
 
@@ -248,7 +259,8 @@ class SqlRequestIdsIT {
         SqlExecuteRequest built = withId(request).build();
         calls.add(
             Stream.of(first, second, first, second)
-                .<Future<SqlExecuteResponse>>map(each -> SqlGrpc.newFutureStub(each.channel()).execute(built))
+                .<Future<SqlExecuteResponse>>map(
+                    each -> SqlGrpc.newFutureStub(each.channel()).execute(built))
                 .toList());
       }
       for (var ofOneId : calls) {
@@ -256,7 +268,8 @@ class SqlRequestIdsIT {
         for (var call : ofOneId) {
           responses.add(call.get());
         }
-        assertThat(responses.stream().map(SqlExecuteResponse::getResultsList).distinct()).hasSize(1);
+        assertThat(responses.stream().map(SqlExecuteResponse::getResultsList).distinct())
+            .hasSize(1);
         assertThat(responses).filteredOn(response -> !response.getReplayed()).hasSizeLessThan(2);
       }
     }
@@ -282,7 +295,10 @@ class SqlRequestIdsIT {
         var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<?>> workers = new ArrayList<>();
       try {
-        Eventually.holds("the router serves", Duration.ofSeconds(90), () -> tryCall(doomed, request("SELECT 1")) != null);
+        Eventually.holds(
+            "the router serves",
+            Duration.ofSeconds(90),
+            () -> tryCall(doomed, request("SELECT 1")) != null);
         for (int i = 0; i < 8; i++) {
           int total = i;
           workers.add(
@@ -326,7 +342,10 @@ class SqlRequestIdsIT {
                 "--router.listen.http-port=0",
                 "--router.listen.postgres-port=0")
             .command();
-    return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    return new ProcessBuilder(command)
+        .redirectErrorStream(true)
+        .redirectOutput(log.toFile())
+        .start();
   }
 
   private static void awaitMore(Map<Integer, String> ids) {
@@ -345,15 +364,19 @@ class SqlRequestIdsIT {
     if (response == null) {
       retries.incrementAndGet();
       response =
-          Objects.requireNonNull(
-              Eventually.matches(
-                  "the retry succeeds", Duration.ofSeconds(90), () -> tryCall(second, request), Objects::nonNull));
+          Eventually.matches(
+                  "the retry succeeds",
+                  Duration.ofSeconds(90),
+                  () -> Optional.ofNullable(tryCall(second, request)),
+                  Optional::isPresent)
+              .orElseThrow();
     }
     return response.getResults(0).getRows(0).getValues(0).getText();
   }
 
   /// Returns null if the call should be sent again.
-  private static @Nullable SqlExecuteResponse tryCall(SqlCaller caller, SqlExecuteRequest.Builder request) {
+  private static @Nullable SqlExecuteResponse tryCall(
+      SqlCaller caller, SqlExecuteRequest.Builder request) {
     try {
       return caller.call(request);
     } catch (StatusRuntimeException e) {

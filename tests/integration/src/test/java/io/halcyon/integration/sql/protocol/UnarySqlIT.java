@@ -3,8 +3,8 @@ package io.halcyon.integration.sql.protocol;
 import static io.halcyon.integration.sql.protocol.SqlCaller.batch;
 import static io.halcyon.integration.sql.protocol.SqlCaller.detail;
 import static io.halcyon.integration.sql.protocol.SqlCaller.request;
+import static io.halcyon.integration.sql.protocol.SqlCaller.sqlValues;
 import static io.halcyon.integration.sql.protocol.SqlCaller.statement;
-import static io.halcyon.integration.sql.protocol.SqlCaller.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -72,23 +72,38 @@ class UnarySqlIT {
     var inserted =
         request(
             "INSERT INTO kinds VALUES ($1, $2, $3, $4, $5, $6, $7, $8)",
-            Long.MIN_VALUE, 0.1, false, "", bytes, "1.50", null, 7.0);
+            Long.MIN_VALUE,
+            0.1,
+            false,
+            "",
+            bytes,
+            "1.50",
+            null,
+            7.0);
     assertThat(admin.call(inserted).getResultsList())
         .containsExactly(SqlResult.newBuilder().setTag("INSERT 0 1").setRowCount(1).build());
 
     SqlResult result = admin.call(request("TABLE kinds")).getResults(0);
     assertThat(result.getRows(0).getValuesList())
-        .isEqualTo(values(Long.MIN_VALUE, 0.1, false, "", bytes, "1.50", null, 7));
+        .isEqualTo(sqlValues(Long.MIN_VALUE, 0.1, false, "", bytes, "1.50", null, 7));
     assertThat(result.getColumns(5).getName()).isEqualTo("n");
     assertThat(result.getColumns(5).getType().getName()).isEqualTo("numeric");
-    assertThat(admin.call(request("SELECT $1::float8, $2::float8", -0.0, Double.NaN)).getResults(0).getRows(0).getValuesList())
-        .isEqualTo(values(-0.0, Double.NaN));
+    assertThat(
+            admin
+                .call(request("SELECT $1::float8, $2::float8", -0.0, Double.NaN))
+                .getResults(0)
+                .getRows(0)
+                .getValuesList())
+        .isEqualTo(sqlValues(-0.0, Double.NaN));
 
     SqlResult many =
-        admin.call(request("SELECT nullif(i % 9, 0) FROM generate_series(0, $1::int) i", 99_999)).getResults(0);
+        admin
+            .call(request("SELECT nullif(i % 9, 0) FROM generate_series(0, $1::int) i", 99_999))
+            .getResults(0);
     assertThat(many.getRowCount()).isEqualTo(100_000);
     assertThat(many.getRowsList().stream().map(row -> row.getValues(0)).toList())
-        .isEqualTo(values(IntStream.range(0, 100_000).mapToObj(i -> i % 9 == 0 ? null : i % 9).toArray()));
+        .isEqualTo(
+            sqlValues(IntStream.range(0, 100_000).mapToObj(i -> i % 9 == 0 ? null : i % 9).toArray()));
   }
 
   @Test
@@ -99,14 +114,16 @@ class UnarySqlIT {
     assertThat(duplicate.getStatus().getCode()).isEqualTo(Status.Code.ALREADY_EXISTS);
     assertThat(duplicate.getStatus().getDescription()).startsWith("23505: duplicate key");
     assertThat(detail(duplicate).getConstraint()).isEqualTo("once_pkey");
-    assertThat(detail(admin.fails("42601", request("SELECT 1 FORM x y"))).getPosition()).isPositive();
+    assertThat(detail(admin.fails("42601", request("SELECT 1 FORM x y"))).getPosition())
+        .isPositive();
     admin.fails("08P01", request("SELECT $1, $2", 1));
     admin.fails("3D000", request("SELECT 1").setDatabase("absent"));
     admin.fails("22023", request("SELECT 1").putSettings("TimeZone", "Nowhere/Town"));
     admin.fails("22021", request("SELECT '\0'"));
     admin.fails("42601", request(""));
     admin.fails("42601", request("SELECT 1; SELECT 2"));
-    for (String sql : List.of("BEGIN", "COMMIT", "COPY once TO STDOUT", "LISTEN a", "SET a.b = 1")) {
+    for (String sql :
+        List.of("BEGIN", "COMMIT", "COPY once TO STDOUT", "LISTEN a", "SET a.b = 1")) {
       admin.fails("0A000", request(sql));
     }
     // The trailers stay within the 8 KiB that the channel accepts.
@@ -130,11 +147,15 @@ class UnarySqlIT {
     assertThat(detail(duplicate).getStatement()).isEqualTo(1_701);
     var refused = admin.fails("0A000", inserts.clone().addBatch(statement("COMMIT")));
     assertThat(detail(refused).getStatement()).isEqualTo(2_502);
-    admin.fails("22023", inserts.clone().addAllParameters(values(1)));
+    admin.fails("22023", inserts.clone().addAllParameters(sqlValues(1)));
     assertThat(admin.value("SELECT count(*) FROM items")).isEqualTo("0");
 
-    assertThat(admin.call(inserts).getResultsList().stream().map(result -> result.getRows(0).getValues(0).getInteger()).toList())
-        .isEqualTo(LongStream.concat(LongStream.range(0, 2_500), LongStream.of(1_250)).boxed().toList());
+    assertThat(
+            admin.call(inserts).getResultsList().stream()
+                .map(result -> result.getRows(0).getValues(0).getInteger())
+                .toList())
+        .isEqualTo(
+            LongStream.concat(LongStream.range(0, 2_500), LongStream.of(1_250)).boxed().toList());
   }
 
   @Test
@@ -148,7 +169,12 @@ class UnarySqlIT {
     admin.fails("54000", request("DELETE FROM wide RETURNING repeat('x', 100000)"));
     admin.fails("54000", request("SELECT repeat('x', 100000) FROM take()"));
 
-    assertThat(admin.call(request("SELECT repeat('x', 80000) FROM take()")).getResults(0).getRowCount()).isEqualTo(50);
+    assertThat(
+            admin
+                .call(request("SELECT repeat('x', 80000) FROM take()"))
+                .getResults(0)
+                .getRowCount())
+        .isEqualTo(50);
     assertThat(admin.value("SELECT count(*) FROM wide")).isEqualTo("0");
   }
 
@@ -163,7 +189,7 @@ class UnarySqlIT {
 
     SqlExecuteResponse response = admin.call(request("CALL step($1)", 4));
 
-    assertThat(response.getResults(0).getRows(0).getValuesList()).isEqualTo(values(5));
+    assertThat(response.getResults(0).getRows(0).getValuesList()).isEqualTo(sqlValues(5));
     assertThat(response.getNotices(0).getMessage().getMessage()).isEqualTo("step 4");
   }
 
@@ -219,7 +245,8 @@ class UnarySqlIT {
         .isEqualTo("(" + pid + ",halcyon,,UTC,,0,0)");
     admin.fails("55000", request("SELECT lastval()"));
     admin.fails("34000", batch(statement("SELECT 1"), statement("FETCH held")));
-    assertThat(admin.value(request("SHOW app.tenant").putSettings("app.tenant", "b"))).isEqualTo("b");
+    assertThat(admin.value(request("SHOW app.tenant").putSettings("app.tenant", "b")))
+        .isEqualTo("b");
     admin.fails("42704", request("SHOW app.tenant"));
   }
 
@@ -247,7 +274,8 @@ class UnarySqlIT {
       admin.fails("3D000", inShop);
 
       String sessions = "SELECT count(*) FROM pg_stat_activity WHERE usename = 'clerk'";
-      var first = SqlGrpc.newFutureStub(clerk.channel()).execute(request("SELECT pg_sleep(600)").build());
+      var first =
+          SqlGrpc.newFutureStub(clerk.channel()).execute(request("SELECT pg_sleep(600)").build());
       Eventually.isEqualTo("the clerk's sessions", () -> admin.value(sessions), "1");
       clerk.fails("53300", request("SELECT 1"));
       first.cancel(true);
@@ -260,7 +288,8 @@ class UnarySqlIT {
     admin.run("CREATE ROLE guest LOGIN PASSWORD 'secret'");
     var request =
         request("SELECT current_user")
-            .setRequestId(RequestId.newBuilder().setSession(7).setCreatedMillis(System.currentTimeMillis()));
+            .setRequestId(
+                RequestId.newBuilder().setSession(7).setCreatedMillis(System.currentTimeMillis()));
     assertThat(admin.value(request)).isEqualTo("halcyon");
 
     try (SqlCaller guest = login("guest", "secret")) {
@@ -276,7 +305,9 @@ class UnarySqlIT {
     plain.halfClose();
 
     var stream = SqlGrpc.newBlockingV2Stub(admin.channel()).session();
-    exchange(stream, SqlRequest.newBuilder().setId(1).setOpen(SqlOpen.newBuilder().setNotifications(true)));
+    exchange(
+        stream,
+        SqlRequest.newBuilder().setId(1).setOpen(SqlOpen.newBuilder().setNotifications(true)));
     assertThat(exchange(stream, execute(2, "LISTEN news"))).isEmpty();
     admin.run("NOTIFY news, 'idle'");
     assertThat(stream.read().getNotification().getPayload()).isEqualTo("idle");
