@@ -103,7 +103,8 @@ class UnarySqlIT {
     assertThat(many.getRowCount()).isEqualTo(100_000);
     assertThat(many.getRowsList().stream().map(row -> row.getValues(0)).toList())
         .isEqualTo(
-            sqlValues(IntStream.range(0, 100_000).mapToObj(i -> i % 9 == 0 ? null : i % 9).toArray()));
+            sqlValues(
+                IntStream.range(0, 100_000).mapToObj(i -> i % 9 == 0 ? null : i % 9).toArray()));
   }
 
   @Test
