@@ -1,8 +1,8 @@
 package io.halcyon.router.sql;
 
 import io.halcyon.core.failure.SqlState;
-import io.halcyon.proto.v1.SqlOpen;
 import io.halcyon.sql.error.SqlError;
+import java.util.Map;
 
 /// Keeps NUL out of SQL text that arrives over gRPC. PostgreSQL's protocol cannot carry it, so a
 /// dump that contained it would not restore. Protobuf has already validated the UTF-8.
@@ -17,14 +17,13 @@ final class TextValidation {
     }
   }
 
-  static void require(SqlOpen open) {
-    require(open.getUser(), "The user name");
-    require(open.getDatabase(), "The database name");
-    open.getSettingsMap()
-        .forEach((name, value) -> {
-          require(name, "The name of a setting");
-          require(value, "Setting " + name);
-        });
+  static void require(String user, String database, Map<String, String> settings) {
+    require(user, "The user name");
+    require(database, "The database name");
+    settings.forEach((name, value) -> {
+      require(name, "The name of a setting");
+      require(value, "Setting " + name);
+    });
   }
 
   static SqlError containsNul(String place) {
