@@ -72,7 +72,7 @@ public final class Feed implements AutoCloseable {
     if (position.isEmpty() && spec.after().packed() <= 0) {
       stream.openAndAwaitStart(timeout);
     } else {
-      stream.open();
+      stream.open(timeout);
     }
   }
 

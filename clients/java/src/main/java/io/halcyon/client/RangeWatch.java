@@ -53,7 +53,7 @@ public final class RangeWatch implements AutoCloseable {
     if (after.packed() == 0) {
       watch.stream.openAndAwaitStart(timeout);
     } else {
-      watch.stream.open();
+      watch.stream.open(timeout);
     }
     return watch;
   }

@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A response stream that reconnects when it breaks or makes no progress, to another router if
-/// necessary. It retries indefinitely and fails only on a non-retryable error.
+/// necessary. It fails only on a non-retryable error, or if the routers keep refusing it before
+/// its first message, as at a limit of watches.
 ///
 /// Only one thread may call {@link #poll}. Any thread may call {@link #close}.
 ///
@@ -48,6 +49,11 @@ final class ReconnectingStream<A> implements AutoCloseable {
 
   private Failure lastFailure = new Failure.Unavailable("no router has started the stream");
   private boolean answered;
+
+  /// How long the routers may refuse the stream; null once any router has started it.
+  private @Nullable Duration refusalTimeout;
+
+  private @Nullable Long firstRefusalNanos;
   private long openedNanos;
   private long progressNanos;
   private long reopenNanos;
@@ -74,7 +80,10 @@ final class ReconnectingStream<A> implements AutoCloseable {
   }
 
   /// Opens a stream whose request names its start. Does not block.
-  void open() {
+  ///
+  /// @param timeout how long the routers may refuse it with `Overloaded` before [#poll] throws that
+  void open(Duration timeout) {
+    refusalTimeout = timeout;
     session.opened(this);
     if (!isClosed()) {
       openStream();
@@ -89,7 +98,7 @@ final class ReconnectingStream<A> implements AutoCloseable {
     if (session.inLoop()) {
       streams = session.watchesOnSpareLoop();
     }
-    open();
+    open(timeout);
     first = receive(timeout);
     if (first == null && !isClosed()) {
       close();
@@ -167,19 +176,31 @@ final class ReconnectingStream<A> implements AutoCloseable {
       return null;
     }
     if (item instanceof Item.Ended<A> ended) {
-      if (isClosed() || mayResume(ended.failure())) {
+      if (isClosed() || (mayResume(ended.failure()) && !isRefusedTooLong(ended.failure()))) {
         reopenLater(current, ended.failure());
         return null;
       }
       return ended;
     }
     answered = true;
+    refusalTimeout = null;
     if (isProgress.test(((Item.Message<A>) item).response())) {
       progressNanos = session.nowNanos();
       failures = 0;
       timeouts = 0;
     }
     return item;
+  }
+
+  private boolean isRefusedTooLong(Failure failure) {
+    if (refusalTimeout == null || !(failure instanceof Failure.Overloaded)) {
+      return false;
+    }
+    long now = session.nowNanos();
+    if (firstRefusalNanos == null) {
+      firstRefusalNanos = now;
+    }
+    return now - firstRefusalNanos >= refusalTimeout.toNanos();
   }
 
   private long stallNanos() {
@@ -190,8 +211,8 @@ final class ReconnectingStream<A> implements AutoCloseable {
   private void reopenLater(ResponseStream<?, A> current, Failure failure) {
     stream = null;
     current.close();
-    if (failure instanceof Failure.Overloaded && !answered && failures == 0) {
-      // A stream that names its start is retried indefinitely, so its reader sees no failure.
+    if (failure instanceof Failure.Overloaded && refusalTimeout == null && !answered && failures == 0) {
+      // A stream that has started is retried indefinitely, so its reader sees no failure.
       log.atWarn().addKeyValue("problem", failure.message()).log("stream refused; retrying");
     }
     lastFailure = failure;

@@ -95,32 +95,16 @@ public final class SqlClient {
   }
 
   /// Opens a dedicated session, which the caller must close. Tries the routers in turn, within the
-  /// client's timeout. The session is not part of the pool, whose idle sessions make way for it at
-  /// a connection limit.
+  /// client's timeout. The session is not part of the pool. At a connection limit it waits in order
+  /// with pooled calls, and the pool's idle sessions make way for it.
   public SqlSession open() {
-    long until = session.nowNanos() + timeout.toNanos();
-    int backoffs = 0;
-    HalcyonException earlier = null;
-    while (true) {
-      try {
-        SqlSession opened = connector.open(backoffs, until);
-        opened.deadline(limit);
-        return opened;
-      } catch (HalcyonException e) {
-        if (!SqlConnector.isTransient(e.failure())) {
-          throw e;
-        }
-        if (until - session.nowNanos() <= 0) {
-          // The deadline has cut this attempt short, so an earlier one says more.
-          throw earlier == null ? e : earlier;
-        }
-        boolean evicted = e.failure() instanceof Failure.Overloaded && pool.evictOne(until);
-        if (!evicted && !session.pause(session.retry().backoffNanos(backoffs++), until)) {
-          throw e;
-        }
-        earlier = e;
-      }
-    }
+    return open(connector);
+  }
+
+  private SqlSession open(SqlConnector through) {
+    SqlSession opened = pool.openDedicated(through, session.nowNanos() + timeout.toNanos());
+    opened.deadline(limit);
+    return opened;
   }
 
   /// Runs a query and returns all its rows.

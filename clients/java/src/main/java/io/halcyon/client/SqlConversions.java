@@ -10,12 +10,9 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
@@ -23,18 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Converts the text of a SQL value to a Java class.
 final class SqlConversions {
-  private static final DateTimeFormatter LOCAL =
-      new DateTimeFormatterBuilder()
-          .append(DateTimeFormatter.ISO_LOCAL_DATE)
-          .appendLiteral(' ')
-          .append(DateTimeFormatter.ISO_LOCAL_TIME)
-          .toFormatter(Locale.ROOT);
-  private static final DateTimeFormatter ZONED =
-      new DateTimeFormatterBuilder()
-          .append(LOCAL)
-          .appendOffset("+HH:mm:ss", "+00")
-          .toFormatter(Locale.ROOT);
-
   private static final Map<Class<?>, Function<String, Object>> SCALARS = scalars();
 
   private SqlConversions() {}
@@ -52,11 +37,11 @@ final class SqlConversions {
     all.put(BigDecimal.class, BigDecimal::new);
     all.put(byte[].class, SqlConversions::bytes);
     all.put(UUID.class, UUID::fromString);
-    all.put(LocalDate.class, LocalDate::parse);
+    all.put(LocalDate.class, text -> SqlDates.DATE.parse(text, LocalDate::from));
     all.put(LocalTime.class, LocalTime::parse);
-    all.put(LocalDateTime.class, text -> LocalDateTime.parse(text, LOCAL));
-    all.put(OffsetDateTime.class, text -> OffsetDateTime.parse(text, ZONED));
-    all.put(Instant.class, text -> OffsetDateTime.parse(text, ZONED).toInstant());
+    all.put(LocalDateTime.class, text -> SqlDates.TIMESTAMP.parse(text, LocalDateTime::from));
+    all.put(OffsetDateTime.class, text -> SqlDates.TIMESTAMPTZ.parse(text, OffsetDateTime::from));
+    all.put(Instant.class, text -> SqlDates.TIMESTAMPTZ.parse(text, Instant::from));
     return Map.copyOf(all);
   }
 

@@ -140,22 +140,22 @@ final class SqlParameters {
 
   private static SqlParameter time(Temporal time) {
     if (time instanceof LocalDate date) {
-      return text(DATE, date.toString());
+      return text(DATE, SqlDates.DATE.format(date));
     }
     if (time instanceof LocalTime ofDay) {
       return text(TIME, ofDay.toString());
     }
     if (time instanceof LocalDateTime local) {
-      return text(TIMESTAMP, local.toString());
+      return text(TIMESTAMP, SqlDates.TIMESTAMP.format(local));
     }
     if (time instanceof OffsetDateTime moment) {
-      return text(TIMESTAMPTZ, moment.toString());
+      return text(TIMESTAMPTZ, SqlDates.TIMESTAMPTZ.format(moment));
     }
     if (time instanceof ZonedDateTime moment) {
-      return text(TIMESTAMPTZ, moment.toOffsetDateTime().toString());
+      return text(TIMESTAMPTZ, SqlDates.TIMESTAMPTZ.format(moment));
     }
     if (time instanceof Instant moment) {
-      return text(TIMESTAMPTZ, moment.atOffset(ZoneOffset.UTC).toString());
+      return text(TIMESTAMPTZ, SqlDates.TIMESTAMPTZ.format(moment.atOffset(ZoneOffset.UTC)));
     }
     throw new IllegalArgumentException(
         "no SQL type for a parameter of " + time.getClass().getName());

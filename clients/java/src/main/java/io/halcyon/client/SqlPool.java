@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 /// in the queue, and the pool stops growing. After each backoff one caller may try a further slot,
 /// and its success lifts that limit.
 ///
+/// A caller that opens a dedicated session waits in the same queue, but only for the routers' limit:
+/// it holds a slot while it opens the session, and passes callers that wait for the pool's size.
+///
 /// Thread-safe. The lock is never held while waiting for a router.
 final class SqlPool {
   /// Idle sessions count against limits that other clients share.
@@ -45,15 +48,19 @@ final class SqlPool {
   /// How long a caller waits for a router to confirm that an evicted session has ended.
   private static final Duration EVICTION_WAIT = Duration.ofMillis(500);
 
+  private static final Comparator<Waiter> BY_ARRIVAL = Comparator.comparingLong(each -> each.ticket);
+
   /// A caller's place in the queue. Only one thread at a time may pass it to [#take].
   static final class Waiter {
     private final long ticket;
     private final SqlConnector connector;
+    private final boolean dedicated;
     private final long since;
     private final long until;
     private volatile CompletableFuture<Grant> grant = new CompletableFuture<>();
 
-    private Waiter(long ticket, SqlConnector connector, long since, long until) {
+    private Waiter(long ticket, SqlConnector connector, boolean dedicated, long since, long until) {
+      this.dedicated = dedicated;
       this.since = since;
       this.ticket = ticket;
       this.connector = connector;
@@ -80,7 +87,11 @@ final class SqlPool {
   ///
   /// @param slots the number of slots that were taken then
   /// @param backoffs the number of backoffs since a further session was last opened
-  private record Limit(Failure failure, int slots, int backoffs, long retryAtNanos) {}
+  private record Limit(Failure failure, int slots, int backoffs, long retryAtNanos) {
+    Limit withoutOneSlot() {
+      return new Limit(failure, Math.max(0, slots - 1), backoffs, retryAtNanos);
+    }
+  }
 
   /// @param used the sessions that are in use or being opened
   /// @param opened the sessions opened so far
@@ -97,8 +108,11 @@ final class SqlPool {
   private final Deque<Idle> idle = new ArrayDeque<>();
 
   @GuardedBy("this")
-  private final NavigableSet<Waiter> waiters =
-      new TreeSet<>(Comparator.comparingLong(waiter -> waiter.ticket));
+  private final NavigableSet<Waiter> waiters = new TreeSet<>(BY_ARRIVAL);
+
+  /// Those of the waiters that want a dedicated session.
+  @GuardedBy("this")
+  private final NavigableSet<Waiter> dedicatedWaiters = new TreeSet<>(BY_ARRIVAL);
 
   /// The sessions that are idle, in use or being opened.
   @GuardedBy("this")
@@ -127,11 +141,20 @@ final class SqlPool {
   /// Queues a caller, which must then call [#take], or [#withdraw] successfully. Does not block.
   ///
   /// @param until the deadline for getting a session, in monotonic nanoseconds
-  synchronized Waiter enqueue(SqlConnector connector, long until) {
+  Waiter enqueue(SqlConnector connector, long until) {
+    return enqueue(connector, false, until);
+  }
+
+  /// Opens a session that is not part of the pool, and fails as [#take] does.
+  SqlSession openDedicated(SqlConnector connector, long until) {
+    return take(enqueue(connector, true, until), SqlDeadline.NONE);
+  }
+
+  private synchronized Waiter enqueue(SqlConnector connector, boolean dedicated, long until) {
     if (slots == 0 && waiters.isEmpty()) {
       limit = null; // no session can become free, so a backoff would only delay the caller
     }
-    Waiter waiter = new Waiter(++tickets, connector, session.nowNanos(), until);
+    Waiter waiter = new Waiter(++tickets, connector, dedicated, session.nowNanos(), until);
     queue(waiter);
     return waiter;
   }
@@ -143,9 +166,12 @@ final class SqlPool {
       return;
     }
     // If a session is idle, the first caller in the queue can neither use nor evict it.
-    Grant reuse = takeIdle(waiter.connector.options());
+    Grant reuse = takeIdle(waiter);
     if (reuse == null) {
       waiters.add(waiter);
+      if (waiter.dedicated) {
+        dedicatedWaiters.add(waiter);
+      }
     } else {
       waiter.grant.complete(reuse);
     }
@@ -155,17 +181,32 @@ final class SqlPool {
   private synchronized void serve() {
     while (!waiters.isEmpty()) {
       Waiter first = waiters.first();
-      Grant grant = grantFor(first.connector.options());
+      Grant grant = grantFor(first);
+      if (grant == null && !dedicatedWaiters.isEmpty()) {
+        // Succeeds only if the pool's size is what keeps the first caller waiting.
+        first = dedicatedWaiters.first();
+        grant = grantFor(first);
+      }
       if (grant == null) {
         return;
       }
-      waiters.remove(first);
+      remove(first);
       first.grant.complete(grant);
     }
   }
 
   @GuardedBy("this")
-  private @Nullable Grant takeIdle(SqlOptions options) {
+  private boolean remove(Waiter waiter) {
+    dedicatedWaiters.remove(waiter);
+    return waiters.remove(waiter);
+  }
+
+  @GuardedBy("this")
+  private @Nullable Grant takeIdle(Waiter waiter) {
+    if (waiter.dedicated) {
+      return null;
+    }
+    SqlOptions options = waiter.connector.options();
     for (Iterator<Idle> each = idle.iterator(); each.hasNext(); ) {
       SqlSession candidate = each.next().session();
       if (candidate.options().equals(options)) {
@@ -177,13 +218,14 @@ final class SqlPool {
   }
 
   @GuardedBy("this")
-  private @Nullable Grant grantFor(SqlOptions options) {
-    Grant reuse = takeIdle(options);
+  private @Nullable Grant grantFor(Waiter waiter) {
+    Grant reuse = takeIdle(waiter);
     if (reuse != null) {
       return reuse;
     }
-    boolean free = slots < config.sessionsMax() && routersMayAccept();
-    if (opening >= OPENING_MAX || !(free || evictionHelps())) {
+    boolean full = !waiter.dedicated && slots >= config.sessionsMax();
+    boolean free = !full && routersMayAccept();
+    if (opening >= OPENING_MAX || !(free || evictionHelps(full))) {
       return null;
     }
     opening++;
@@ -196,9 +238,9 @@ final class SqlPool {
 
   /// During an outage it does not, and the idle sessions may still serve other callers.
   @GuardedBy("this")
-  private boolean evictionHelps() {
+  private boolean evictionHelps(boolean full) {
     boolean atRoutersLimit = limit != null && limit.failure() instanceof Failure.Overloaded;
-    return !idle.isEmpty() && (slots >= config.sessionsMax() || atRoutersLimit);
+    return !idle.isEmpty() && (full || atRoutersLimit);
   }
 
   @GuardedBy("this")
@@ -281,7 +323,7 @@ final class SqlPool {
       }
       SqlSession fresh = waiter.connector.open(round, waiter.until);
       settled = true;
-      onOpened();
+      onOpened(waiter);
       return fresh;
     } catch (HalcyonException e) {
       if (!SqlConnector.isTransient(e.failure()) || Thread.currentThread().isInterrupted()) {
@@ -290,7 +332,7 @@ final class SqlPool {
       if (waiter.until - session.nowNanos() <= 0) {
         // An attempt in the caller's last moments says less than the wait before it.
         boolean mostlyQueued = began - waiter.since > waiter.until - began;
-        throw mostlyQueued ? new HalcyonException(shortage(), e) : e;
+        throw mostlyQueued ? new HalcyonException(shortage(waiter), e) : e;
       }
       settled = true;
       onRefused(waiter, e.failure());
@@ -307,11 +349,16 @@ final class SqlPool {
     evicted.closeAndAwait(Math.min(EVICTION_WAIT.toNanos(), until - session.nowNanos()));
   }
 
-  private synchronized void onOpened() {
+  private synchronized void onOpened(Waiter waiter) {
     opening--;
-    opened++;
     if (limit != null && slots - opening > limit.slots()) {
       limit = null;
+    }
+    if (waiter.dedicated) {
+      slots--;
+      limit = limit == null ? null : limit.withoutOneSlot();
+    } else {
+      opened++;
     }
     serve();
   }
@@ -349,15 +396,15 @@ final class SqlPool {
 
   /// Fails a caller whose time is up, unless its turn has come.
   void expire(Waiter waiter) {
-    withdraw(waiter, shortage());
+    withdraw(waiter, shortage(waiter));
   }
 
-  /// Returns why callers have to wait.
-  private synchronized Failure shortage() {
-    if (limit != null && limit.slots() < config.sessionsMax()) {
+  /// Returns why a caller has to wait.
+  private synchronized Failure shortage(Waiter waiter) {
+    if (limit != null && (waiter.dedicated || limit.slots() < config.sessionsMax())) {
       return limit.failure();
     }
-    return slots < config.sessionsMax() || opening == slots
+    return waiter.dedicated || slots < config.sessionsMax() || opening == slots
         ? new Failure.Unavailable("no router has opened a SQL session within the client's timeout")
         : new Failure.Overloaded(
             "the SQL session pool is exhausted: none of its %d sessions became free within the client's timeout; see SqlPoolConfig"
@@ -369,7 +416,7 @@ final class SqlPool {
   void withdraw(Waiter waiter, Failure why) {
     boolean queued;
     synchronized (this) {
-      queued = waiters.remove(waiter);
+      queued = remove(waiter);
       serve();
     }
     if (queued) {
@@ -438,23 +485,6 @@ final class SqlPool {
     expired.forEach(SqlSession::close);
   }
 
-  /// Ends the least recently used idle session, for a session outside the pool that the routers
-  /// have refused.
-  ///
-  /// @return false if no session is idle
-  boolean evictOne(long until) {
-    SqlSession evicted;
-    synchronized (this) {
-      if (idle.isEmpty()) {
-        return false;
-      }
-      evicted = removeOldest();
-      serve();
-    }
-    end(evicted, until);
-    return true;
-  }
-
   synchronized Usage usage() {
     return new Usage(slots - idle.size(), idle.size(), waiters.size(), opened);
   }
@@ -466,6 +496,7 @@ final class SqlPool {
       closed = true;
       waiting = List.copyOf(waiters);
       waiters.clear();
+      dedicatedWaiters.clear();
     }
     trim().forEach(SqlSession::close);
     waiting.forEach(each -> each.grant.completeExceptionally(new HalcyonException(Session.CLOSED)));

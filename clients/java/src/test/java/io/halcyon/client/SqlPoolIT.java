@@ -124,6 +124,52 @@ class SqlPoolIT {
   }
 
   @Test
+  void aSessionOfOnesOwnTakesItsTurnAtTheRolesLimit() throws Exception {
+    router.sessionsMax = 1;
+    Duration hour = Duration.ofHours(1); // no caller tries a further slot
+    try (HalcyonClient client =
+            HalcyonClient.builder()
+                .addresses(connected.router().address())
+                .retry(new RetryPolicy(9, hour, hour, Duration.ofSeconds(30)))
+                .timeout(Duration.ofSeconds(30))
+                .build();
+        var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      SqlClient sql = client.sql();
+      CompletableFuture<Void> release = occupy(sql);
+      Future<?> before = sql.async().query("SELECT 1");
+      Eventually.holds(
+          "it is refused", () -> router.refusals.get() == 1 && sql.pool().usage().waiting() == 1);
+      Future<SqlSession> own = threads.submit(sql::open);
+      Eventually.holds("it waits", () -> own.isDone() || sql.pool().usage().waiting() == 2);
+      Future<?> after = sql.async().query("SELECT 3");
+      release.complete(null);
+      try (SqlSession session = own.get()) {
+        session.query("SELECT 2");
+      }
+      assertThat(before).isDone();
+      assertThat(after.cancel(false)).isTrue();
+      assertThat(router.received).endsWith("SELECT 1", "OPEN", "SELECT 2");
+      assertThat(sql.pool().usage().used()).isZero();
+    }
+  }
+
+  @Test
+  void aSessionOfOnesOwnPassesCallsThatWaitForThePoolsSize() {
+    try (HalcyonClient client = clientWith(SqlPoolConfig.DEFAULT.sessionsMax(1))) {
+      CompletableFuture<Void> release = occupy(client.sql());
+      CompletableFuture<?> waiting = client.sql().async().query("SELECT 1");
+      try (SqlSession _ = client.sql().open()) {
+        router.sessionsMax = 2;
+        assertThatThrownBy(client.withTimeout(Duration.ofSeconds(1)).sql()::open)
+            .hasMessageContaining("too many connections for role");
+        assertThat(waiting).isNotDone();
+      }
+      release.complete(null);
+      waiting.join();
+    }
+  }
+
+  @Test
   void manyCallersOfManyOptionsShareARolesFewSessions() throws Exception {
     router.sessionsMax = 3;
     SqlClient sql = connected.client().withTimeout(Duration.ofMinutes(1)).sql();

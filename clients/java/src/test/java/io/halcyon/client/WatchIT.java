@@ -66,6 +66,33 @@ class WatchIT {
   }
 
   @Test
+  void aWatchThatIsRefusedFromItsStartFailsWithTheCause() {
+    Failure limit = new Failure.Overloaded("the limit of watches", Duration.ofMillis(1));
+    try (Watch watch = client.withTimeout(Duration.ofMillis(1)).watch(FROM_ONE)) {
+      opened().responses().onError(Failures.exception(limit));
+      reopened(watch, () -> {}).responses().onError(Failures.exception(limit));
+
+      Failure failure = HalcyonClientIT.failureOf(() -> watch.poll(Duration.ofSeconds(10)));
+      assertThat(failure).isEqualTo(limit);
+      assertThat(watch.isClosed()).isTrue();
+    }
+  }
+
+  @Test
+  void aWatchThatHasStartedOutlastsRefusals() {
+    Failure limit = new Failure.Overloaded("the limit of watches", Duration.ofMillis(1));
+    try (Watch watch = client.withTimeout(Duration.ofMillis(1)).watch(FROM_ONE)) {
+      FakeRouter.OpenedWatch stream = opened();
+      stream.responses().onNext(response(7));
+      for (int i = 0; i < 3; i++) {
+        stream.responses().onError(Failures.exception(limit));
+        stream = reopened(watch, () -> {});
+      }
+      assertThat(stream.request().getAfterTimestamp()).isEqualTo(7);
+    }
+  }
+
+  @Test
   void aResumedWatchNamesTheClusterOfItsTimestamp() {
     try (Watch watch = client.watch(FROM_ONE)) {
       FakeRouter.OpenedWatch first = opened();

@@ -13,6 +13,7 @@ import io.halcyon.client.Program;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlEnum;
 import io.halcyon.client.SqlException;
+import io.halcyon.client.SqlOptions;
 import io.halcyon.client.SqlRow;
 import io.halcyon.client.SqlSession;
 import io.halcyon.client.Write;
@@ -24,6 +25,10 @@ import io.halcyon.testkit.SharedCluster;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -34,6 +39,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Flow;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The Java client's NULLs, arrays, enums, batches and asynchronous writes with options.
 class ClientValuesIT {
@@ -52,6 +59,38 @@ class ClientValuesIT {
   }
 
   private record Reading(int n, Instant takenAt, Mood mood, Optional<Double> value) {}
+
+  @ParameterizedTest
+  @CsvSource({
+    "-0043-03-15, 0044-03-15, ' BC'",
+    "0000-02-29, 0001-02-29, ' BC'",
+    "0001-01-01, 0001-01-01, ''",
+    "+12345-06-07, 12345-06-07, ''"
+  })
+  void datesOfEveryEraMeanTheSameInBothDirections(LocalDate date, String day, String era) {
+    LocalDateTime local = date.atTime(12, 0, 0, 5_000);
+    OffsetDateTime moment = local.atOffset(ZoneOffset.ofHoursMinutes(5, 30));
+    SqlRow row =
+        sql.with(SqlOptions.DEFAULT.with("TimeZone", "Europe/Amsterdam"))
+            .query(
+                "SELECT $1, $2, $3, $4, $5, $3 = $6::timestamptz",
+                date,
+                local,
+                moment,
+                moment.toInstant(),
+                new LocalDate[] {date},
+                day + " 06:30:00.000005+00" + era)
+            .getFirst();
+
+    assertThat(row.getString(0)).isEqualTo(day + era);
+    assertThat(row.getString(1)).isEqualTo(day + " 12:00:00.000005" + era);
+    assertThat(row.getBoolean(5)).isTrue();
+    assertThat(row.get(0, LocalDate.class)).isEqualTo(date);
+    assertThat(row.get(1, LocalDateTime.class)).isEqualTo(local);
+    assertThat(row.get(2, OffsetDateTime.class)).isAtSameInstantAs(moment);
+    assertThat(row.get(3, Instant.class)).isEqualTo(moment.toInstant());
+    assertThat(row.getList(4, LocalDate.class)).containsExactly(date);
+  }
 
   @Test
   void aStreamOfRecordsHoldsTheQueryBackUntilItIsCanceled() {
