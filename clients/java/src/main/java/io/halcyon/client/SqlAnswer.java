@@ -73,8 +73,9 @@ final class SqlAnswer {
           }
         }
         case DONE -> {
-          session.completed(response.getDone().getTag());
-          return response;
+          if (session.completed(response.getDone().getTag())) {
+            return response;
+          }
         }
         case END -> {
           over = true;

@@ -201,15 +201,16 @@ public final class SqlClient {
   }
 
   <T> SqlCall<T> transactCall(Function<SqlSession, T> body) {
-    return new SqlCall<>(source(), limit.started(), true, each -> attempt(each, body));
+    SqlDeadline deadline = limit.started();
+    return new SqlCall<>(source(), deadline, true, each -> attempt(each, deadline, body));
   }
 
   private SqlCall.Source source() {
     return new SqlCall.Source(session, pool, connector, timeout);
   }
 
-  private static <T> T attempt(SqlSession each, Function<SqlSession, T> body) {
-    each.update("BEGIN");
+  private static <T> T attempt(SqlSession each, SqlDeadline deadline, Function<SqlSession, T> body) {
+    each.begin(deadline);
     long commits = each.commits();
     try {
       T result = body.apply(each);

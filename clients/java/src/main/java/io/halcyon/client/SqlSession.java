@@ -63,6 +63,10 @@ public final class SqlSession implements AutoCloseable {
   private long commits;
   private SqlDeadline deadline = SqlDeadline.NONE;
   private boolean resetAfterNext;
+  private boolean routerSupportsBegin;
+
+  /// Whether the status is `OPEN`, but the router has not confirmed the `BEGIN` yet.
+  private boolean beginPending;
 
   /// Whether the session is known to be in the state in which it was opened.
   private boolean clean;
@@ -89,6 +93,17 @@ public final class SqlSession implements AutoCloseable {
   /// Asks the router to reset the session after the next request, which saves a round trip.
   void resetAfterNext() {
     resetAfterNext = true;
+  }
+
+  /// Begins a transaction. If the router can, it does so with the first statement, which saves a
+  /// round trip.
+  void begin(SqlDeadline within) {
+    if (routerSupportsBegin) {
+      beginPending = true;
+      transaction = Transaction.OPEN;
+    } else {
+      control("BEGIN", within);
+    }
   }
 
   /// Rolls back an open transaction, and starts a reset unless the router has confirmed one.
@@ -134,7 +149,8 @@ public final class SqlSession implements AutoCloseable {
                     SqlOpen.newBuilder()
                         .setUser(Text.forSql(options.user(), "the user name"))
                         .setDatabase(Text.forSql(options.database(), "the database name"))
-                        .putAllSettings(options.settings())),
+                        .putAllSettings(options.settings())
+                        .setPackResponses(true)),
             false,
             SqlDeadline.NONE);
     if (answer.next() != null) {
@@ -220,7 +236,7 @@ public final class SqlSession implements AutoCloseable {
     if (transaction != Transaction.NONE || batch.isEmpty()) {
       return batch.run(rows -> runEach(sql, rows, within));
     }
-    control("BEGIN", within);
+    begin(within);
     try {
       long[] counts = batch.run(rows -> runEach(sql, rows, within));
       control("COMMIT", within);
@@ -413,6 +429,11 @@ public final class SqlSession implements AutoCloseable {
   private SqlAnswer ask(SqlRequest.Builder request, boolean mayChange, SqlDeadline within) {
     abandonAnswer();
     within.requireTimeLeft();
+    if (beginPending && request.hasExecute()) {
+      request.getExecuteBuilder().setBegin(true);
+    } else if (beginPending) {
+      control("", within); // an empty statement carries the BEGIN
+    }
     String sql = request.getExecute().getSql();
     SqlAnswer answer = new SqlAnswer(this, stream, ++lastId, sql, mayChange, within);
     SqlRequest message = request.setId(lastId).setTraceparent(traceparent.get()).build();
@@ -431,10 +452,10 @@ public final class SqlSession implements AutoCloseable {
   /// Returns whether sending `sql` may commit a change. In an open transaction, only a string that
   /// ends the transaction can.
   private boolean mayChange(String sql) {
-    String text = sql.stripLeading().toUpperCase(Locale.ROOT);
     if (transaction != Transaction.NONE) {
-      return text.contains("COMMIT") || text.contains("END");
+      return SqlText.mayCommit(sql);
     }
+    String text = sql.stripLeading().toUpperCase(Locale.ROOT);
     boolean asks =
         text.startsWith("SELECT")
             || text.startsWith("SHOW")
@@ -450,10 +471,17 @@ public final class SqlSession implements AutoCloseable {
     return commits;
   }
 
-  void completed(String tag) {
+  /// Records a command tag. Returns false for that of the pending `BEGIN`, which the application
+  /// has not sent.
+  boolean completed(String tag) {
+    if (beginPending) {
+      beginPending = false;
+      return false;
+    }
     if (tag.equals("COMMIT")) {
       commits++;
     }
+    return true;
   }
 
   void set(SqlSetting setting) {
@@ -470,6 +498,11 @@ public final class SqlSession implements AutoCloseable {
   void ended(SqlEnd end) {
     current = null;
     clean = end.getSessionReset();
+    routerSupportsBegin |= end.getSupportsBegin();
+    if (beginPending) {
+      // The request failed before its BEGIN, so no failed transaction stops later statements.
+      close();
+    }
     transaction =
         switch (end.getTransaction()) {
           case TRANSACTION_UNSPECIFIED, UNRECOGNIZED -> Transaction.NONE;

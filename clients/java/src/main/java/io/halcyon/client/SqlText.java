@@ -31,6 +31,12 @@ final class SqlText {
         && text.isLastStatement();
   }
 
+  /// Returns whether the text may commit a transaction block that is open.
+  static boolean mayCommit(String sql) {
+    String text = sql.indexOf(';') < 0 ? new SqlText(sql).nextWord() : sql.toUpperCase(Locale.ROOT);
+    return text.contains("COMMIT") || text.contains("END");
+  }
+
   /// Returns whether the text is a `CALL` or `DO`, which can commit and then continue.
   static boolean isProcedural(String sql) {
     String first = new SqlText(sql).nextWord();

@@ -8,6 +8,8 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.proto.v1.SqlRequest;
 import io.halcyon.proto.v1.SqlResponse;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -15,13 +17,16 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The stream of one SQL session, with blocking reads. Flow control bounds its queue: it requests
-/// another message only when the caller takes one. A slow reader thus applies backpressure to the
+/// further messages only as the caller takes them. A slow reader thus applies backpressure to the
 /// query.
 ///
-/// Only one thread may call {@link #next} and {@link #awaitReady}. The other methods are
+/// Only one thread may call {@link #next}, {@link #hasNext} and {@link #awaitReady}. The other methods are
 /// thread-safe.
 public final class SqlStream implements AutoCloseable {
-  private static final int WINDOW = 8;
+  private static final int WINDOW = 12;
+
+  /// Asking for messages wakes the event loop, so it is done for several at once.
+  private static final int MESSAGES_AT_ONCE = 8;
 
   /// What the stream yields: messages, then its end.
   public sealed interface Item {
@@ -41,6 +46,11 @@ public final class SqlStream implements AutoCloseable {
   private @Nullable Failure ended;
 
   private final BooleanSupplier aged;
+
+  /// The remaining responses of the last message. Owned by the reading thread, as is the count.
+  private final Deque<SqlResponse> unpacked = new ArrayDeque<>();
+
+  private int messagesTaken;
 
   SqlStream(BooleanSupplier aged) {
     this.aged = aged;
@@ -103,25 +113,39 @@ public final class SqlStream implements AutoCloseable {
   /// @param timeoutNanos `Long.MAX_VALUE` for no timeout
   /// @return null if the wait timed out
   public @Nullable Item next(long timeoutNanos) throws InterruptedException {
+    if (!unpacked.isEmpty()) {
+      return new Item.Message(unpacked.removeFirst());
+    }
     Item item =
         timeoutNanos == Long.MAX_VALUE
             ? items.take()
             : items.poll(timeoutNanos, TimeUnit.NANOSECONDS);
-    if (item instanceof Item.Message) {
-      synchronized (lock) {
-        if (call != null) {
-          call.request(1);
-        }
-      }
-    } else if (item != null) {
+    if (item instanceof Item.Message message) {
+      requestMore();
+      unpacked.addAll(message.response().getEarlierList());
+      unpacked.add(message.response());
+      return new Item.Message(unpacked.removeFirst());
+    }
+    if (item != null) {
       items.add(item);
     }
     return item;
   }
 
+  private void requestMore() {
+    if (++messagesTaken == MESSAGES_AT_ONCE) {
+      messagesTaken = 0;
+      synchronized (lock) {
+        if (call != null) {
+          call.request(MESSAGES_AT_ONCE);
+        }
+      }
+    }
+  }
+
   /// Returns whether an item is available without waiting.
   public boolean hasNext() {
-    return !items.isEmpty();
+    return !unpacked.isEmpty() || !items.isEmpty();
   }
 
   /// Asks the router to end the stream, waits until it has, and closes the stream in any case.
