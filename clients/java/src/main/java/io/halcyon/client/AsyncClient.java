@@ -315,15 +315,19 @@ public final class AsyncClient {
   ///   cause
   /// @throws IllegalStateException if called on the event loop, where waiting would deadlock
   <T> T await(CompletableFuture<T> future) {
-    return await(future, new Failure.Ambiguous("interrupted while waiting for the answer"));
+    return await(session, future);
+  }
+
+  static <T> T await(Session session, CompletableFuture<T> future) {
+    return await(session, future, new Failure.Ambiguous("interrupted while waiting for the answer"));
   }
 
   /// Waits for a call that commits nothing. An interrupt fails with `Unavailable`.
   <T> T awaitRead(CompletableFuture<T> future) {
-    return await(future, new Failure.Unavailable("interrupted while waiting for the answer"));
+    return await(session, future, new Failure.Unavailable("interrupted while waiting for the answer"));
   }
 
-  private <T> T await(CompletableFuture<T> future, Failure interrupted) {
+  private static <T> T await(Session session, CompletableFuture<T> future, Failure interrupted) {
     if (session.inLoop() && !future.isDone()) {
       throw new IllegalStateException(
           "a synchronous call inside a future's callback would block the client; chain futures");
@@ -334,13 +338,16 @@ public final class AsyncClient {
       if (e.getCause() instanceof HalcyonException failed) {
         throw new HalcyonException(failed.failure(), failed);
       }
+      if (e.getCause() instanceof SqlException failed) {
+        throw failed.onThisThread();
+      }
       throw new HalcyonException(new Failure.Internal("call failed: " + e.getCause()), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       if (future.cancel(false)) {
         throw new HalcyonException(interrupted, e);
       }
-      return await(future, interrupted); // it completed concurrently
+      return await(session, future, interrupted); // it completed concurrently
     }
   }
 }

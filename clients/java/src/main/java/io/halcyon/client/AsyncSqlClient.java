@@ -41,16 +41,47 @@ public final class AsyncSqlClient {
     return start(sql, parameters, (each, values) -> each.query(type, sql, values));
   }
 
-  /// See [SqlClient#update].
+  /// See [SqlClient#update(String, Object...)].
   public CompletableFuture<Long> update(String sql, @Nullable Object... parameters) {
     return start(sql, parameters, (each, values) -> each.update(sql, values));
   }
 
-  /// See [SqlClient#batch].
+  /// See [SqlClient#batch(String, List)].
   public CompletableFuture<long[]> batch(String sql, List<? extends List<?>> parameters) {
     return parameters.isEmpty()
         ? CompletableFuture.completedFuture(new long[0])
         : start(() -> blocking.batchCall(sql, parameters));
+  }
+
+  /// See [SqlClient#query(SqlRequestId, String, Object...)]. Calls with an id need no thread, and
+  /// canceling one only ends its retries.
+  public CompletableFuture<List<SqlRow>> query(
+      SqlRequestId id, String sql, @Nullable Object... parameters) {
+    return orFailed(() -> blocking.unary().query(id, sql, parameters));
+  }
+
+  /// See [SqlClient#update(SqlRequestId, String, Object...)].
+  public CompletableFuture<Long> update(
+      SqlRequestId id, String sql, @Nullable Object... parameters) {
+    return orFailed(() -> blocking.unary().update(id, sql, parameters));
+  }
+
+  /// See [SqlClient#batch(SqlRequestId, String, List)].
+  public CompletableFuture<long[]> batch(
+      SqlRequestId id, String sql, List<? extends List<?>> parameters) {
+    return orFailed(() -> blocking.unary().batch(id, sql, parameters));
+  }
+
+  /// Like [SqlClient#listen], but passes the events to a handler. The future completes once a router
+  /// listens, and the caller must close its result. Canceling the future stops listening.
+  public CompletableFuture<Listening> listen(ListenHandler handler, String... channels) {
+    return orFailed(() -> {
+      Listening listening = blocking.listening(channels);
+      long until = blocking.afterTimeout();
+      CompletableFuture<Listening> future = new CompletableFuture<>();
+      session.listen(() -> listening.subscribeAndRun(until, future, handler));
+      return future;
+    });
   }
 
   /// See [SqlClient#transact]. The body runs on the call's own thread, and may block.
@@ -96,8 +127,12 @@ public final class AsyncSqlClient {
   }
 
   private static <T> CompletableFuture<T> start(Supplier<SqlCall<T>> call) {
+    return orFailed(() -> call.get().start());
+  }
+
+  private static <T> CompletableFuture<T> orFailed(Supplier<CompletableFuture<T>> call) {
     try {
-      return call.get().start();
+      return call.get();
     } catch (SqlException | IllegalArgumentException e) {
       return CompletableFuture.failedFuture(e);
     }

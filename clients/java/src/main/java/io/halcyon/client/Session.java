@@ -123,6 +123,11 @@ final class Session implements AutoCloseable {
     return new RequestId(id, sequence.incrementAndGet(), requestClock.millis());
   }
 
+  /// Returns an id that the application may disclose, as it does not reveal the client's other ids.
+  RequestId separateRequestId() {
+    return new RequestId(Randomness.identity(), 1, requestClock.millis());
+  }
+
   /// A call that makes several attempts.
   interface Call {
     /// Makes the next attempt.
@@ -356,7 +361,7 @@ final class Session implements AutoCloseable {
     });
   }
 
-  /// Runs the listener of a watch on a thread of its own.
+  /// Runs the listener of a watch or of notifications on a thread of its own.
   void listen(Runnable listener) {
     listeners.start(listener);
   }

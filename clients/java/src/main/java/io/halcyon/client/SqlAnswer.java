@@ -65,6 +65,7 @@ final class SqlAnswer {
       switch (response.getKindCase()) {
         case SETTING -> session.set(response.getSetting());
         case NOTICE -> session.notice(response.getNotice());
+        case NOTIFICATION -> session.notified(response.getNotification());
         case MAY_WRITE -> {
           // After the deadline, do not permit the write: the request has been canceled.
           if (!timedOut) {
@@ -169,7 +170,7 @@ final class SqlAnswer {
       throw failure(new Failure.Unavailable("interrupted while the statement ran"));
     }
     if (item instanceof SqlStream.Item.Message message) {
-      if (message.response().getId() != id) {
+      if (message.response().getId() != id && !message.response().hasNotification()) {
         broken();
         throw new HalcyonException(
             new Failure.Internal("answer " + message.response().getId() + " is out of order"));

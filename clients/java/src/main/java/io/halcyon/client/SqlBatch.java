@@ -31,6 +31,10 @@ final class SqlBatch {
     }
   }
 
+  List<SqlParameterRow> rows() {
+    return rows;
+  }
+
   boolean isEmpty() {
     return rows.isEmpty();
   }

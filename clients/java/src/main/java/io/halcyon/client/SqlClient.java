@@ -5,7 +5,9 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs SQL in PostgreSQL's dialect, over the client's connections.
@@ -69,7 +71,7 @@ public final class SqlClient {
     this.session = session;
     this.timeout = timeout;
     this.limit = limit;
-    this.connector = new SqlConnector(session, options);
+    this.connector = new SqlConnector(session, options, false);
     this.pool = pool;
   }
 
@@ -98,18 +100,81 @@ public final class SqlClient {
   /// client's timeout. The session is not part of the pool. At a connection limit it waits in order
   /// with pooled calls, and the pool's idle sessions make way for it.
   public SqlSession open() {
-    return open(connector);
+    return open(connector, limit);
   }
 
-  private SqlSession open(SqlConnector through) {
-    SqlSession opened = pool.openDedicated(through, session.nowNanos() + timeout.toNanos());
-    opened.deadline(limit);
+  private SqlSession open(SqlConnector through, SqlDeadline ofCalls) {
+    SqlSession opened = pool.openDedicated(through, afterTimeout());
+    opened.deadline(ofCalls);
     return opened;
+  }
+
+  long afterTimeout() {
+    return session.nowNanos() + timeout.toNanos();
+  }
+
+  /// Listens to channels of this view's database, in a session of its own. The caller must close the
+  /// listener. Blocks until a router listens.
+  ///
+  /// @param channels case-sensitive names, as for `pg_notify`
+  /// @throws IllegalArgumentException if there is no channel, or a name is empty or too long
+  /// @throws SqlException 0A000 if the router is of release 0.4.0 or older
+  public SqlListener listen(String... channels) {
+    Listening listening = listening(channels);
+    SqlSession first = listening.subscribe(afterTimeout());
+    SqlListener listener = new SqlListener(session, listening);
+    session.listen(() -> listening.run(first, listener.handler()));
+    return listener;
+  }
+
+  Listening listening(String[] channels) {
+    SqlConnector through = new SqlConnector(session, connector.options(), true);
+    return new Listening(
+        session, () -> open(through, SqlDeadline.eachWait(timeout)), List.of(channels));
+  }
+
+  /// Returns an id for one call of [#update(SqlRequestId, String, Object...)] or its siblings. It is
+  /// valid for the cluster's retry window from now.
+  public SqlRequestId newRequestId() {
+    return new SqlRequestId(session.separateRequestId());
+  }
+
+  /// Runs one statement at most once. If its answer is lost, the client asks again, on another router
+  /// if necessary, and returns the stored result. The client's timeout bounds the whole call, even
+  /// if it is the default.
+  ///
+  /// @return the row count
+  /// @throws HalcyonException `Ambiguous` if the outcome is still unknown when the call ends. The
+  ///   same call with the same id may then be repeated, also by another client
+  /// @throws SqlException if the statement fails, or could commit more than once
+  public long update(SqlRequestId id, String sql, @Nullable Object... parameters) {
+    return awaitUnary(() -> unary().update(id, sql, parameters));
+  }
+
+  /// Like [#update(SqlRequestId, String, Object...)], for a statement that returns rows.
+  public List<SqlRow> query(SqlRequestId id, String sql, @Nullable Object... parameters) {
+    return awaitUnary(() -> unary().query(id, sql, parameters));
+  }
+
+  /// Like [#update(SqlRequestId, String, Object...)], for a batch in one transaction and one request.
+  public long[] batch(SqlRequestId id, String sql, List<? extends List<?>> parameters) {
+    return awaitUnary(() -> unary().batch(id, sql, parameters));
+  }
+
+  private <T> T awaitUnary(Supplier<CompletableFuture<T>> call) {
+    if (session.inLoop()) {
+      throw new IllegalStateException("a blocking call on the client's event loop");
+    }
+    return AsyncClient.await(session, call.get());
+  }
+
+  UnarySql unary() {
+    return new UnarySql(session, connector.options(), timeout);
   }
 
   /// Runs a query and returns all its rows.
   ///
-  /// @throws SqlException if the query fails, and in the cases listed for [#update]
+  /// @throws SqlException if the query fails, and in the cases listed for [#update(String, Object...)]
   public List<SqlRow> query(String sql, @Nullable Object... parameters) {
     return statementCall(sql, each -> each.query(sql, parameters)).run();
   }

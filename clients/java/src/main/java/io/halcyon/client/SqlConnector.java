@@ -13,9 +13,11 @@ final class SqlConnector {
 
   private final Session session;
   private final SqlOptions options;
+  private final boolean acceptsNotifications;
   private final AtomicInteger preferred;
 
-  SqlConnector(Session session, SqlOptions options) {
+  SqlConnector(Session session, SqlOptions options, boolean acceptsNotifications) {
+    this.acceptsNotifications = acceptsNotifications;
     this.session = session;
     this.options = options;
     this.preferred = new AtomicInteger(session.anyRouter());
@@ -84,7 +86,7 @@ final class SqlConnector {
                 opened.close();
               });
       try {
-        opened.open();
+        opened.open(acceptsNotifications);
       } finally {
         timer.cancel(false);
       }

@@ -1,9 +1,11 @@
 package io.halcyon.client;
 
+import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.proto.v1.SqlErrorDetail;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 
 /// An error from a SQL statement, with PostgreSQL's error fields. Later statements of the same SQL
 /// string were not run.
@@ -31,6 +33,11 @@ public final class SqlException extends RuntimeException {
             + (batchIndex < 0 ? "" : " at batch index " + batchIndex));
     this.error = error;
     this.batchIndex = batchIndex;
+  }
+
+  /// Returns a copy with the stack trace of the calling thread.
+  SqlException onThisThread() {
+    return new SqlException(error, batchIndex);
   }
 
   SqlException inBatch(int index) {
@@ -100,6 +107,23 @@ public final class SqlException extends RuntimeException {
   public boolean isRetryable() {
     return error.getCode().equals(SqlState.SERIALIZATION_FAILURE)
         || error.getCode().equals(SqlState.DEADLOCK_DETECTED);
+  }
+
+  /// Returns the failure that this error stands for if the same request may succeed later, and
+  /// otherwise null.
+  @Nullable Failure transientFailure() {
+    String message = String.valueOf(getMessage());
+    return switch (error.getCode()) {
+      case SqlState.STATEMENT_COMPLETION_UNKNOWN -> new Failure.Ambiguous(message);
+      case SqlState.CANNOT_CONNECT_NOW,
+          SqlState.ADMIN_SHUTDOWN,
+          SqlState.SERIALIZATION_FAILURE,
+          SqlState.DEADLOCK_DETECTED ->
+          new Failure.Unavailable(message);
+      case SqlState.INSUFFICIENT_RESOURCES, SqlState.TOO_MANY_CONNECTIONS ->
+          new Failure.Overloaded(message, Session.OVERLOAD_RETRY);
+      default -> null;
+    };
   }
 
   private static Optional<String> given(String text) {

@@ -16,6 +16,14 @@ public record SqlOptions(String user, String database, Map<String, String> setti
     settings = Map.copyOf(settings);
   }
 
+  /// @throws SqlException 22021 if a name or a value has an invalid character
+  void requireValidText() {
+    settings.forEach(
+        (name, value) -> Text.forSql(value, "setting " + Text.forSql(name, "a setting's name")));
+    Text.forSql(user, "the user name");
+    Text.forSql(database, "the database name");
+  }
+
   /// Returns the same options for another database.
   public SqlOptions in(String other) {
     return new SqlOptions(user, other, settings);

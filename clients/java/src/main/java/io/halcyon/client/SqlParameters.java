@@ -1,8 +1,10 @@
 package io.halcyon.client;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.proto.v1.SqlParameter;
+import io.halcyon.rpc.FrameMethods;
 import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -65,6 +67,16 @@ final class SqlParameters {
           Map.entry(UUID.class, 2951));
 
   private SqlParameters() {}
+
+  /// @throws SqlException 54000 if a request is too large for the router
+  static void requireSendable(MessageLite request) {
+    if (request.getSerializedSize() > FrameMethods.FRAME_BYTES_MAX) {
+      throw SqlException.of(
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "a statement of %d bytes with its parameters exceeds the gRPC limit of %d bytes; use COPY or the PostgreSQL protocol"
+              .formatted(request.getSerializedSize(), FrameMethods.FRAME_BYTES_MAX));
+    }
+  }
 
   /// Returns immutable values that [#of] converts as it would the given ones now.
   static Object[] encoded(@Nullable Object[] values) {

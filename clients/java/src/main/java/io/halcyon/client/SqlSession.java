@@ -2,8 +2,8 @@ package io.halcyon.client;
 
 import com.google.protobuf.ByteString;
 import io.halcyon.client.rpc.SqlStream;
+import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.failure.SqlState;
 import io.halcyon.proto.v1.SqlCopyData;
 import io.halcyon.proto.v1.SqlCopyEnd;
 import io.halcyon.proto.v1.SqlDescribe;
@@ -11,15 +11,17 @@ import io.halcyon.proto.v1.SqlDescription;
 import io.halcyon.proto.v1.SqlEnd;
 import io.halcyon.proto.v1.SqlErrorDetail;
 import io.halcyon.proto.v1.SqlExecute;
+import io.halcyon.proto.v1.SqlNotification;
 import io.halcyon.proto.v1.SqlOpen;
 import io.halcyon.proto.v1.SqlParameterRow;
 import io.halcyon.proto.v1.SqlRequest;
 import io.halcyon.proto.v1.SqlResponse;
 import io.halcyon.proto.v1.SqlSetting;
-import io.halcyon.rpc.FrameMethods;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -56,6 +58,10 @@ public final class SqlSession implements AutoCloseable {
   private final SqlOptions options;
   private final Supplier<String> traceparent;
   private final Map<String, String> settings = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+
+  /// The notifications that arrived before the end of a request.
+  private final Deque<SqlNotification> notifications = new ArrayDeque<>(0);
+
   private Transaction transaction = Transaction.NONE;
   private Consumer<SqlNotice> notices = ignored -> {};
   private volatile @Nullable SqlAnswer current;
@@ -137,18 +143,16 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /// Opens the session. Must be called exactly once.
-  void open() {
-    options
-        .settings()
-        .forEach((name, value) ->
-            Text.forSql(value, "setting " + Text.forSql(name, "a setting's name")));
+  void open(boolean acceptsNotifications) {
+    options.requireValidText();
     SqlAnswer answer =
         ask(
             SqlRequest.newBuilder()
                 .setOpen(
                     SqlOpen.newBuilder()
-                        .setUser(Text.forSql(options.user(), "the user name"))
-                        .setDatabase(Text.forSql(options.database(), "the database name"))
+                        .setUser(options.user())
+                        .setDatabase(options.database())
+                        .setNotifications(acceptsNotifications)
                         .putAllSettings(options.settings())
                         .setPackResponses(true)),
             false,
@@ -369,6 +373,42 @@ public final class SqlSession implements AutoCloseable {
     return tag.startsWith("COPY ") ? Long.parseLong(tag.substring("COPY ".length())) : 0;
   }
 
+  /// Runs `LISTEN` statements, whose loss is not ambiguous.
+  void listen(String statements) {
+    new SqlResult(ask(request(statements), false, deadline.started())).finish();
+  }
+
+  void notified(SqlNotification notification) {
+    notifications.add(notification);
+  }
+
+  /// Waits for a notification while no request is running.
+  ///
+  /// @throws HalcyonException when the session has ended
+  ListenEvent.Notification nextNotification() {
+    SqlNotification next = notifications.isEmpty() ? awaitNotification() : notifications.remove();
+    return new ListenEvent.Notification(next.getChannel(), next.getPayload(), next.getProcessId());
+  }
+
+  private SqlNotification awaitNotification() {
+    Failure why;
+    try {
+      SqlStream.Item item = stream.next(Long.MAX_VALUE);
+      if (item instanceof SqlStream.Item.Message message && message.response().hasNotification()) {
+        return message.response().getNotification();
+      }
+      why =
+          item instanceof SqlStream.Item.Ended ended
+              ? ended.failure()
+              : new Failure.Internal("the router sent a response without a request");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      why = new Failure.Unavailable("interrupted while waiting for a notification");
+    }
+    close();
+    throw new HalcyonException(why);
+  }
+
   /// Requests cancellation of the running statement, which then fails with 57014. Does nothing if
   /// no statement is running. Any thread may call this method.
   public void cancel() {
@@ -437,12 +477,7 @@ public final class SqlSession implements AutoCloseable {
     String sql = request.getExecute().getSql();
     SqlAnswer answer = new SqlAnswer(this, stream, ++lastId, sql, mayChange, within);
     SqlRequest message = request.setId(lastId).setTraceparent(traceparent.get()).build();
-    if (message.getSerializedSize() > FrameMethods.FRAME_BYTES_MAX) {
-      throw SqlException.of(
-          SqlState.PROGRAM_LIMIT_EXCEEDED,
-          "a statement of %d bytes with its parameters exceeds the gRPC limit of %d bytes; use COPY or the PostgreSQL protocol"
-              .formatted(message.getSerializedSize(), FrameMethods.FRAME_BYTES_MAX));
-    }
+    SqlParameters.requireSendable(message);
     clean = false;
     stream.send(message);
     current = answer;

@@ -1,10 +1,13 @@
 package io.halcyon.client;
 
+import io.halcyon.client.rpc.SqlStreams;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.wire.MalformedFrameException;
+import io.halcyon.proto.v1.SqlErrorDetail;
 import io.halcyon.rpc.Failures;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /// The retry loop of one asynchronous unary call. It makes attempts with the same request ID until
@@ -87,12 +90,21 @@ final class UnaryRun<Q, R, T> implements Session.Call {
   }
 
   private void failed(Throwable thrown) {
-    Failure failure = Failures.fromException(thrown);
+    SqlErrorDetail detail = SqlStreams.errorOf(thrown);
+    SqlException error = detail == null ? null : new SqlException(detail);
+    Failure failure = error == null ? Failures.fromException(thrown) : error.transientFailure();
+    if (failure == null) {
+      end(Objects.requireNonNull(error));
+      return;
+    }
     session
         .attemptTimeout()
         .onFailure(
             failure, attempts, session.transactions().routers(), sentNanos, session.nowNanos());
-    open |= call.kind() != UnaryCall.Kind.READ && RetryRules.unaryLeavesOpen(failure, thrown);
+    open |=
+        error == null
+            ? call.kind() != UnaryCall.Kind.READ && RetryRules.unaryLeavesOpen(failure, thrown)
+            : RetryRules.leavesOpen(failure, false);
     if (RetryRules.blamesRouter(failure)) {
       router = (router + 1) % session.transactions().routers();
     }
@@ -114,6 +126,18 @@ final class UnaryRun<Q, R, T> implements Session.Call {
     return last instanceof Failure.WrongValue && call.kind() != UnaryCall.Kind.PROGRAM
         ? last
         : RetryRules.unaryConclusion(last, open, timedOut);
+  }
+
+  /// An error of this attempt does not rule out that an earlier one commits.
+  private void end(SqlException error) {
+    session.ended();
+    future.completeExceptionally(
+        open
+            ? new HalcyonException(
+                new Failure.Ambiguous(
+                    "an attempt was not answered, and its retry failed: " + error.getMessage()),
+                error)
+            : error);
   }
 
   private void end(Failure failure) {

@@ -1,14 +1,30 @@
 package io.halcyon.client.rpc;
 
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.protobuf.ProtoUtils;
+import io.halcyon.proto.v1.SqlErrorDetail;
 import io.halcyon.proto.v1.SqlGrpc;
+import org.jspecify.annotations.Nullable;
 
 /// Opens SQL sessions. Thread-safe.
 public final class SqlStreams {
+  private static final Metadata.Key<SqlErrorDetail> ERROR =
+      Metadata.Key.of(
+          "halcyon-sql-error-bin",
+          ProtoUtils.metadataMarshaller(SqlErrorDetail.getDefaultInstance()));
+
   private final RouterChannels channels;
 
   public SqlStreams(RouterChannels channels) {
     this.channels = channels;
+  }
+
+  /// Returns the SQL error with which a unary call has failed; null for any other failure.
+  public static @Nullable SqlErrorDetail errorOf(Throwable thrown) {
+    Metadata trailers = Status.trailersFromThrowable(thrown);
+    return trailers == null ? null : trailers.get(ERROR);
   }
 
   public int routers() {

@@ -30,6 +30,9 @@ import io.halcyon.proto.v1.ReleaseRequest;
 import io.halcyon.proto.v1.ReleaseResponse;
 import io.halcyon.proto.v1.RevokeLeaseRequest;
 import io.halcyon.proto.v1.RevokeLeaseResponse;
+import io.halcyon.proto.v1.SqlExecuteRequest;
+import io.halcyon.proto.v1.SqlExecuteResponse;
+import io.halcyon.proto.v1.SqlGrpc;
 import io.halcyon.proto.v1.TimeToLiveRequest;
 import io.halcyon.proto.v1.TransactionsGrpc;
 
@@ -63,6 +66,8 @@ public final class UnaryMethod<Q, R> {
       new UnaryMethod<>(LocksGrpc.getProclaimMethod());
   public static final UnaryMethod<GetHolderRequest, LockHolder> GET_HOLDER =
       new UnaryMethod<>(LocksGrpc.getGetHolderMethod());
+  public static final UnaryMethod<SqlExecuteRequest, SqlExecuteResponse> SQL =
+      new UnaryMethod<>(SqlGrpc.getExecuteMethod());
 
   final MethodDescriptor<Q, R> descriptor;
 
