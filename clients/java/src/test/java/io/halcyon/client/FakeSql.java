@@ -35,6 +35,9 @@ final class FakeSql extends SqlGrpc.SqlImplBase {
 
   volatile boolean answersOpen = true;
 
+  /// Whether a request may carry its `BEGIN`. One with the `failing` text fails before that.
+  volatile boolean supportsBegin;
+
   /// How many more texts with "lost" break their session.
   final AtomicInteger losses = new AtomicInteger();
 
@@ -59,7 +62,9 @@ final class FakeSql extends SqlGrpc.SqlImplBase {
       @Override
       public void onNext(SqlRequest request) {
         String sql = request.getExecute().getSql();
-        received.add(request.hasExecute() ? sql : request.getKindCase().name());
+        boolean begins = request.getExecute().getBegin();
+        received.add(
+            request.hasExecute() ? (begins ? "BEGIN + " : "") + sql : request.getKindCase().name());
         parameters.addAll(request.getExecute().getParametersList());
         if (request.hasCancel()) {
           if (running.getExecute().getSql().contains("slow")) {
@@ -71,6 +76,10 @@ final class FakeSql extends SqlGrpc.SqlImplBase {
           return;
         }
         running = request;
+        if (begins && !sql.equals(failing)) {
+          inTransaction = true;
+          send(SqlResponse.newBuilder().setDone(SqlDone.newBuilder().setTag("BEGIN")));
+        }
         inTransaction = sql.equals("BEGIN") || (inTransaction && !sql.matches("COMMIT|ROLLBACK"));
         if (sql.contains("COMMIT")) {
           send(SqlResponse.newBuilder().setDone(SqlDone.newBuilder().setTag("COMMIT")));
@@ -98,7 +107,7 @@ final class FakeSql extends SqlGrpc.SqlImplBase {
       }
 
       private void end(String sqlState) {
-        SqlEnd.Builder end = SqlEnd.newBuilder();
+        SqlEnd.Builder end = SqlEnd.newBuilder().setSupportsBegin(supportsBegin && running.hasOpen());
         if (inTransaction) {
           end.setTransaction(SqlEnd.Transaction.OPEN);
         } else {

@@ -42,6 +42,44 @@ class SqlPoolIT {
   }
 
   @Test
+  void aBeginCostsNoRequestIfTheRouterSupportsThat() {
+    router.supportsBegin = true;
+    SqlClient sql = connected.client().sql();
+    assertThat(sql.<List<SqlRow>>transact(session -> session.query("SELECT n"))).hasSize(3);
+    sql.transact(session -> session.describe("SELECT 1"));
+    assertThat(sql.transact(SqlSession::transaction)).isEqualTo(SqlSession.Transaction.OPEN);
+    sql.query("SELECT 1");
+    assertThat(String.join("; ", router.received))
+        .isEqualTo(
+            "OPEN; BEGIN + SELECT n; COMMIT; BEGIN + ; DESCRIBE; COMMIT; BEGIN + COMMIT; SELECT 1");
+  }
+
+  @Test
+  void noStatementRunsOutsideATransactionWhoseBeginFailed() {
+    router.supportsBegin = true;
+    router.failing = "UPDATE a";
+    connected
+        .client()
+        .sql()
+        .transact(session -> {
+          if (!router.failing.isEmpty()) {
+            assertThatThrownBy(() -> session.update("UPDATE a")).hasMessageContaining("57014");
+            router.failing = "";
+          }
+          return session.update("UPDATE b");
+        });
+    assertThat(router.received)
+        .containsExactly("OPEN", "BEGIN + UPDATE a", "OPEN", "BEGIN + UPDATE b", "COMMIT");
+  }
+
+  @Test
+  void aLostStatementThatCannotCommitIsNotAmbiguous() {
+    router.losses.set(1);
+    connected.client().sql().transact(session -> session.update("UPDATE lost SET pending = 1"));
+    assertThat(router.received).filteredOn("COMMIT"::equals).hasSize(1);
+  }
+
+  @Test
   void aRouterThatConfirmsNoResetIsToldToDiscardAll() {
     router.resets = false;
     SqlClient sql = connected.client().sql();

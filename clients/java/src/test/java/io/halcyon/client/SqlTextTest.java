@@ -27,6 +27,12 @@ class SqlTextTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"commit", "/* now */ End", "SELECT 1;commit", "COMMIT AND CHAIN"})
+  void textsThatMayCommitAreRecognized(String sql) {
+    assertThat(SqlText.mayCommit(sql)).isTrue();
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "",
