@@ -146,11 +146,11 @@ public final class SqlRow {
   }
 
   public long getLong(int column) {
-    Object value = required(column);
-    if (value instanceof Long number) {
-      return number;
+    SqlValues values = batch.getColumns(column);
+    if (values.hasIntegers() && !isNull(column)) {
+      return values.getIntegers().getValues(row);
     }
-    if (value instanceof String text) {
+    if (required(column) instanceof String text) {
       return parsed(column, text, "a long", () -> new BigDecimal(text).longValueExact());
     }
     throw wrong(column, "a long");
@@ -162,7 +162,9 @@ public final class SqlRow {
 
   public int getInt(int column) {
     long value = getLong(column);
-    return parsed(column, Long.toString(value), "an int", () -> Math.toIntExact(value));
+    return value == (int) value
+        ? (int) value
+        : parsed(column, Long.toString(value), "an int", () -> Math.toIntExact(value));
   }
 
   public int getInt(String column) {

@@ -25,7 +25,7 @@ final class FakeSql extends SqlGrpc.SqlImplBase {
   /// Whether the router confirms a reset that comes with a request.
   volatile boolean resets = true;
 
-  volatile String failing = "";
+  volatile String failing = "nothing";
 
   /// The role's connection limit.
   volatile int sessionsMax = Integer.MAX_VALUE;

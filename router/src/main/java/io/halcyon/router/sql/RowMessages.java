@@ -17,12 +17,15 @@ import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.IntVector;
+import io.halcyon.sql.value.LongVector;
 import io.halcyon.sql.value.Vector;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Encodes rows as columnar messages of bounded size. Used for one batch.
 final class RowMessages {
@@ -68,8 +71,7 @@ final class RowMessages {
     for (int row = 0; row < batch.size(); row++) {
       long rowBytes = 0;
       for (int i = 0; i < columns.size(); i++) {
-        Vector values = batch.columns().get(i);
-        rowBytes += columns.get(i).stage(values.isNull(row) ? null : values.get(row));
+        rowBytes += columns.get(i).stage(batch.columns().get(i), row);
       }
       long alone = rowBytes + (long) VALUE_OVERHEAD * columns.size();
       if (alone > ROW_BYTES_MAX) {
@@ -128,7 +130,13 @@ final class RowMessages {
     private SqlValues.Builder values = SqlValues.newBuilder();
     private final BitSet nulls = new BitSet();
     private final boolean asText;
-    private @Nullable Object staged;
+
+    // The staged value, in the field of the column's kind. A NULL has a placeholder.
+    private boolean isNull;
+    private long integer;
+    private double real;
+    private boolean truth;
+    private ByteString encoded = ByteString.EMPTY;
 
     Column(SqlType type, boolean asText, SessionContext context) {
       this.type = type;
@@ -138,44 +146,66 @@ final class RowMessages {
     }
 
     /// Converts the value of the next row, and returns about how many bytes it takes.
-    long stage(@Nullable Object value) {
-      staged = value;
+    long stage(Vector from, int row) {
+      isNull = from.isNull(row);
       return switch (kind) {
-        case INTEGERS, DOUBLES -> Long.BYTES;
-        case BOOLEANS -> 1;
-        case BLOBS -> value == null ? 2 : ((Bytes) value).array().length + 4L;
-        case TEXTS -> {
-          if (value == null) {
-            yield 2;
-          }
-          String text =
-              asText
-                  ? TextFormats.write(type, value, context)
-                  : TextFormats.writeIso(type, value, context);
-          staged = text;
-          yield CodedOutputStream.computeStringSizeNoTag(text) + 1L;
+        case INTEGERS -> {
+          integer = isNull ? 0 : integer(from, row);
+          yield Long.BYTES;
+        }
+        case DOUBLES -> {
+          real = isNull ? 0 : (Double) value(from, row);
+          yield Double.BYTES;
+        }
+        case BOOLEANS -> {
+          truth = !isNull && (Boolean) value(from, row);
+          yield 1;
+        }
+        case BLOBS, TEXTS -> {
+          encoded =
+              isNull ? ByteString.EMPTY : UnsafeByteOperations.unsafeWrap(bytes(value(from, row)));
+          yield CodedOutputStream.computeBytesSize(1, encoded);
         }
       };
     }
 
+    private static Object value(Vector from, int row) {
+      return Objects.requireNonNull(from.get(row));
+    }
+
+    /// Avoids boxing.
+    private static long integer(Vector from, int row) {
+      if (from instanceof LongVector longs) {
+        return longs.values()[row];
+      }
+      return from instanceof IntVector ints
+          ? ints.values()[row]
+          : ((Number) value(from, row)).longValue();
+    }
+
+    /// A text is encoded here, because protobuf would scan it once for its size and again to write
+    /// it.
+    private byte[] bytes(Object value) {
+      if (kind == Kind.BLOBS) {
+        return ((Bytes) value).array();
+      }
+      String text =
+          asText
+              ? TextFormats.write(type, value, context)
+              : TextFormats.writeIso(type, value, context);
+      return text.getBytes(StandardCharsets.UTF_8);
+    }
+
     void addStaged(int row) {
-      Object value = staged;
-      if (value == null) {
+      if (isNull) {
         nulls.set(row);
       }
       switch (kind) {
-        case INTEGERS ->
-            values.getIntegersBuilder().addValues(value == null ? 0 : ((Number) value).longValue());
-        case DOUBLES -> values.getDoublesBuilder().addValues(value == null ? 0 : (Double) value);
-        case BOOLEANS -> values.getBooleansBuilder().addValues(value != null && (Boolean) value);
-        case BLOBS ->
-            values
-                .getBlobsBuilder()
-                .addValues(
-                    value == null
-                        ? ByteString.EMPTY
-                        : UnsafeByteOperations.unsafeWrap(((Bytes) value).array()));
-        case TEXTS -> values.getTextsBuilder().addValues(value == null ? "" : (String) value);
+        case INTEGERS -> values.getIntegersBuilder().addValues(integer);
+        case DOUBLES -> values.getDoublesBuilder().addValues(real);
+        case BOOLEANS -> values.getBooleansBuilder().addValues(truth);
+        case BLOBS -> values.getBlobsBuilder().addValues(encoded);
+        case TEXTS -> values.getTextsBuilder().addValuesBytes(encoded);
       }
     }
 

@@ -52,6 +52,15 @@ class BenchCommandTest {
   }
 
   @Test
+  void aWrongComparisonOfDriversIsRefusedBeforeAnyServerStarts() {
+    assertThat(run("drivers", "--workloads", "point,fly")).isEqualTo(2);
+    assertThat(run("drivers", "--callers", "0")).isEqualTo(2);
+    assertThat(run("drivers", "--launcher", "absent")).isEqualTo(2);
+    assertThat(err.toString())
+        .contains("unknown workload fly", "--callers must be 1 to 500", "cannot execute absent");
+  }
+
+  @Test
   void aWrongComparisonIsRefusedBeforeAnyServerStarts() {
     assertThat(run("compare", "--baseline", "absent", "--workloads", "put,fly")).isEqualTo(2);
     assertThat(run("compare", "--baseline", "absent", "--rounds", "0")).isEqualTo(2);

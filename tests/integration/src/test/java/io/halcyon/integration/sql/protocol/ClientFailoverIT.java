@@ -101,15 +101,17 @@ class ClientFailoverIT {
 
   @Test
   void aListenerThatFallsTooFarBehindGetsAGap() {
-    try (SqlListener listener = sql.listen("c")) {
-      for (int round = 0; round < 8; round++) {
+    try (SqlListener listener = sql.listen("c");
+ SqlListener attentive = sql.listen("c")) {
+      for (int round = 0; round < 5; round++) {
         sql.query("SELECT pg_notify('c', rpad((500 * $1 + n)::text, 7900)) FROM generate_series(0, 499) n", round);
+ for (int n = 0; n < 500; n++) { assertThat(payload(attentive)).hasSize(7900); }
       }
       int received = 0;
       ListenEvent event = listener.poll(PATIENCE).orElseThrow();
       while (event instanceof ListenEvent.Notification each) {
         assertThat(each.payload().strip()).isEqualTo(Integer.toString(received++));
-        assertThat(received).isLessThan(4000);
+        assertThat(received).isLessThan(2500);
         event = listener.poll(PATIENCE).orElseThrow();
       }
       assertThat(((ListenEvent.Gap) event).cause().message()).contains("53400");
