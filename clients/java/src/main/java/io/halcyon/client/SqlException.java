@@ -21,7 +21,7 @@ public final class SqlException extends RuntimeException {
   private final int batchIndex;
 
   SqlException(SqlErrorDetail error) {
-    this(error, -1);
+    this(error, error.getStatement() - 1);
   }
 
   private SqlException(SqlErrorDetail error, int batchIndex) {
@@ -109,9 +109,17 @@ public final class SqlException extends RuntimeException {
         || error.getCode().equals(SqlState.DEADLOCK_DETECTED);
   }
 
+  /// Returns whether this is the stored outcome of a request id, which holds for all its attempts.
+  boolean isStored() {
+    return error.getStored();
+  }
+
   /// Returns the failure that this error stands for if the same request may succeed later, and
   /// otherwise null.
   @Nullable Failure transientFailure() {
+    if (isStored()) {
+      return null;
+    }
     String message = String.valueOf(getMessage());
     return switch (error.getCode()) {
       case SqlState.STATEMENT_COMPLETION_UNKNOWN -> new Failure.Ambiguous(message);

@@ -128,11 +128,11 @@ final class UnaryRun<Q, R, T> implements Session.Call {
         : RetryRules.unaryConclusion(last, open, timedOut);
   }
 
-  /// An error of this attempt does not rule out that an earlier one commits.
+  /// Unless it is stored, an error of this attempt does not rule out that an earlier one commits.
   private void end(SqlException error) {
     session.ended();
     future.completeExceptionally(
-        open
+        open && !error.isStored()
             ? new HalcyonException(
                 new Failure.Ambiguous(
                     "an attempt was not answered, and its retry failed: " + error.getMessage()),

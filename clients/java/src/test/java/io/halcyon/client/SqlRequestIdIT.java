@@ -46,10 +46,14 @@ class SqlRequestIdIT {
           });
 
   private static StatusRuntimeException sqlError(String sqlState) {
+    return sqlError(sqlState, false);
+  }
+
+  private static StatusRuntimeException sqlError(String sqlState, boolean stored) {
     Metadata trailers = new Metadata();
     trailers.put(
         Metadata.Key.of("halcyon-sql-error-bin", Metadata.BINARY_BYTE_MARSHALLER),
-        SqlErrorDetail.newBuilder().setCode(sqlState).build().toByteArray());
+        SqlErrorDetail.newBuilder().setCode(sqlState).setStored(stored).build().toByteArray());
     return Status.ABORTED.asRuntimeException(trailers);
   }
 
@@ -76,6 +80,12 @@ class SqlRequestIdIT {
     Failure failure = failureOf(this::update);
     assertThat(failure).isInstanceOf(Failure.Ambiguous.class);
     assertThat(failure.message()).contains("42501");
+  }
+
+  @Test
+  void aStoredErrorHoldsForAllAttempts() {
+    failures.addAll(List.of(Status.UNAVAILABLE.asRuntimeException(), sqlError("40001", true)));
+    assertThatThrownBy(this::update).isInstanceOf(SqlException.class).hasMessageContaining("40001");
   }
 
   @Test

@@ -196,7 +196,7 @@ class ClientFailoverIT {
     assertThat(sql.batch(id, insert, rows)).containsExactly(1, 1);
     assertThat(sql.batch(id, insert, rows)).containsExactly(1, 1);
     assertThatThrownBy(() -> sql.batch(sql.newRequestId(), insert, List.of(List.of(3, "c"), List.of(1, "d"))))
-        .isInstanceOfSatisfying(SqlException.class, e -> assertThat(e.sqlState()).isEqualTo("23505"));
+        .isInstanceOf(SqlException.class).hasMessageEndingWith("(23505) at batch index 1");
     assertThat(sql.query("SELECT * FROM tags")).hasSize(2);
   }
 
