@@ -2,7 +2,6 @@ package io.halcyon.router.rpc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.proto.v1.SqlResponse;
-import io.halcyon.rpc.memory.MessageMemoryPool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
@@ -15,8 +14,9 @@ import java.util.function.Consumer;
 /// It holds a response until one follows that the client must act on, the message is full, or the
 /// [Timer] fires. Thread-safe; never blocks.
 final class ResponsePacker {
-  /// Stays within what a call may buffer without a reservation.
-  static final int HELD_BYTES_MAX = MessageMemoryPool.SMALL_BYTES;
+  /// The session waits for the event loop after each large message, so one takes several batches of
+  /// rows. They need no reservation: a stalled call's are sent by the timer, and reserved then.
+  static final int HELD_BYTES_MAX = 128 << 10;
 
   private final Consumer<SqlResponse> transport;
   private final Consumer<Runnable> soon;
