@@ -319,12 +319,14 @@ public final class AsyncClient {
   }
 
   static <T> T await(Session session, CompletableFuture<T> future) {
-    return await(session, future, new Failure.Ambiguous("interrupted while waiting for the answer"));
+    return await(
+        session, future, new Failure.Ambiguous("interrupted while waiting for the answer"));
   }
 
   /// Waits for a call that commits nothing. An interrupt fails with `Unavailable`.
   <T> T awaitRead(CompletableFuture<T> future) {
-    return await(session, future, new Failure.Unavailable("interrupted while waiting for the answer"));
+    return await(
+        session, future, new Failure.Unavailable("interrupted while waiting for the answer"));
   }
 
   private static <T> T await(Session session, CompletableFuture<T> future, Failure interrupted) {

@@ -72,8 +72,8 @@ public final class AsyncSqlClient {
     return orFailed(() -> blocking.unary().batch(id, sql, parameters));
   }
 
-  /// Like [SqlClient#listen], but passes the events to a handler. The future completes once a router
-  /// listens, and the caller must close its result. Canceling the future stops listening.
+  /// Like [SqlClient#listen], but passes the events to a handler. The future completes once a
+  /// router listens, and the caller must close its result. Canceling the future stops listening.
   public CompletableFuture<Listening> listen(ListenHandler handler, String... channels) {
     return orFailed(() -> {
       Listening listening = blocking.listening(channels);

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A session that listens to channels, and the thread that passes its notifications to a
-/// [ListenHandler]. It replaces a lost session, on another router if necessary, and then delivers
-/// a [ListenEvent.Gap]. Thread-safe.
+/// [ListenHandler]. It replaces a lost session, on another router if necessary, and then delivers a
+/// [ListenEvent.Gap]. Thread-safe.
 public final class Listening implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Listening.class);
   private static final int CHANNEL_BYTES_MAX = 63;
@@ -162,7 +162,8 @@ public final class Listening implements AutoCloseable {
       return !closed.await(session.retry().backoffNanos(attempt), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new HalcyonException(new Failure.Unavailable("the handler's thread was interrupted"), e);
+      throw new HalcyonException(
+          new Failure.Unavailable("the handler's thread was interrupted"), e);
     }
   }
 

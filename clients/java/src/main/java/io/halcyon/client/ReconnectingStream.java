@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A response stream that reconnects when it breaks or makes no progress, to another router if
-/// necessary. It fails only on a non-retryable error, or if the routers keep refusing it before
-/// its first message, as at a limit of watches.
+/// necessary. It fails only on a non-retryable error, or if the routers keep refusing it before its
+/// first message, as at a limit of watches.
 ///
 /// Only one thread may call {@link #poll}. Any thread may call {@link #close}.
 ///
@@ -211,7 +211,10 @@ final class ReconnectingStream<A> implements AutoCloseable {
   private void reopenLater(ResponseStream<?, A> current, Failure failure) {
     stream = null;
     current.close();
-    if (failure instanceof Failure.Overloaded && refusalTimeout == null && !answered && failures == 0) {
+    if (failure instanceof Failure.Overloaded
+        && refusalTimeout == null
+        && !answered
+        && failures == 0) {
       // A stream that has started is retried indefinitely, so its reader sees no failure.
       log.atWarn().addKeyValue("problem", failure.message()).log("stream refused; retrying");
     }

@@ -113,8 +113,8 @@ public final class SqlClient {
     return session.nowNanos() + timeout.toNanos();
   }
 
-  /// Listens to channels of this view's database, in a session of its own. The caller must close the
-  /// listener. Blocks until a router listens.
+  /// Listens to channels of this view's database, in a session of its own. The caller must close
+  /// the listener. Blocks until a router listens.
   ///
   /// @param channels case-sensitive names, as for `pg_notify`
   /// @throws IllegalArgumentException if there is no channel, or a name is empty or too long
@@ -133,20 +133,21 @@ public final class SqlClient {
         session, () -> open(through, SqlDeadline.eachWait(timeout)), List.of(channels));
   }
 
-  /// Returns an id for one call of [#update(SqlRequestId, String, Object...)] or its siblings. It is
-  /// valid for the cluster's retry window from now.
+  /// Returns an id for one call of [#update(SqlRequestId, String, Object...)] or its siblings. It
+  /// is valid for the cluster's retry window from now.
   public SqlRequestId newRequestId() {
     return new SqlRequestId(session.separateRequestId());
   }
 
-  /// Runs one statement at most once. If its answer is lost, the client asks again, on another router
-  /// if necessary, and returns the stored result. The client's timeout bounds the whole call, even
-  /// if it is the default.
+  /// Runs one statement at most once. If its answer is lost, the client asks again, on another
+  /// router if necessary, and returns the stored result. The client's timeout bounds the whole
+  /// call, even if it is the default.
   ///
   /// @return the row count
   /// @throws HalcyonException `Ambiguous` if the outcome is still unknown when the call ends. The
   ///   same call with the same id may then be repeated, also by another client
-  /// @throws SqlException if the statement fails, or could commit more than once
+  /// @throws SqlException if the statement fails or could commit more than once; 55000 if the id
+  ///   has expired, in which case an earlier call with it may have committed
   public long update(SqlRequestId id, String sql, @Nullable Object... parameters) {
     return awaitUnary(() -> unary().update(id, sql, parameters));
   }
@@ -156,7 +157,8 @@ public final class SqlClient {
     return awaitUnary(() -> unary().query(id, sql, parameters));
   }
 
-  /// Like [#update(SqlRequestId, String, Object...)], for a batch in one transaction and one request.
+  /// Like [#update(SqlRequestId, String, Object...)], for a batch in one transaction and one
+  /// request.
   public long[] batch(SqlRequestId id, String sql, List<? extends List<?>> parameters) {
     return awaitUnary(() -> unary().batch(id, sql, parameters));
   }
@@ -174,7 +176,8 @@ public final class SqlClient {
 
   /// Runs a query and returns all its rows.
   ///
-  /// @throws SqlException if the query fails, and in the cases listed for [#update(String, Object...)]
+  /// @throws SqlException if the query fails, and in the cases listed for [#update(String,
+  ///   Object...)]
   public List<SqlRow> query(String sql, @Nullable Object... parameters) {
     return statementCall(sql, each -> each.query(sql, parameters)).run();
   }
@@ -274,7 +277,8 @@ public final class SqlClient {
     return new SqlCall.Source(session, pool, connector, timeout);
   }
 
-  private static <T> T attempt(SqlSession each, SqlDeadline deadline, Function<SqlSession, T> body) {
+  private static <T> T attempt(
+      SqlSession each, SqlDeadline deadline, Function<SqlSession, T> body) {
     each.begin(deadline);
     long commits = each.commits();
     try {

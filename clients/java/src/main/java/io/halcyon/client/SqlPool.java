@@ -34,8 +34,9 @@ import org.jspecify.annotations.Nullable;
 /// in the queue, and the pool stops growing. After each backoff one caller may try a further slot,
 /// and its success lifts that limit.
 ///
-/// A caller that opens a dedicated session waits in the same queue, but only for the routers' limit:
-/// it holds a slot while it opens the session, and passes callers that wait for the pool's size.
+/// A caller that opens a dedicated session waits in the same queue, but only for the routers'
+/// limit: it holds a slot while it opens the session, and passes callers that wait for the pool's
+/// size.
 ///
 /// Thread-safe. The lock is never held while waiting for a router.
 final class SqlPool {
@@ -48,7 +49,8 @@ final class SqlPool {
   /// How long a caller waits for a router to confirm that an evicted session has ended.
   private static final Duration EVICTION_WAIT = Duration.ofMillis(500);
 
-  private static final Comparator<Waiter> BY_ARRIVAL = Comparator.comparingLong(each -> each.ticket);
+  private static final Comparator<Waiter> BY_ARRIVAL =
+      Comparator.comparingLong(each -> each.ticket);
 
   /// A caller's place in the queue. Only one thread at a time may pass it to [#take].
   static final class Waiter {

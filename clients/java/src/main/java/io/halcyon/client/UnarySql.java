@@ -1,5 +1,6 @@
 package io.halcyon.client;
 
+import com.google.protobuf.ByteString;
 import io.halcyon.client.rpc.UnaryMethod;
 import io.halcyon.proto.v1.SqlExecuteRequest;
 import io.halcyon.proto.v1.SqlExecuteResponse;
@@ -8,7 +9,6 @@ import io.halcyon.proto.v1.SqlParameterRow;
 import io.halcyon.proto.v1.SqlRows;
 import io.halcyon.proto.v1.SqlValue;
 import io.halcyon.proto.v1.SqlValues;
-import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -39,7 +39,8 @@ record UnarySql(Session session, SqlOptions options, Duration timeout) {
     }
     return start(
         request,
-        response -> response.getResultsList().stream().mapToLong(each -> each.getRowCount()).toArray());
+        response ->
+            response.getResultsList().stream().mapToLong(each -> each.getRowCount()).toArray());
   }
 
   private SqlExecuteRequest.Builder statement(

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 /// on another router if necessary. It skips changes that it has already delivered. The watch
 /// retries indefinitely and fails only on a non-retryable error. The main one is `OutOfRange`: the
 /// history after the resolved timestamp has been garbage collected, or belongs to a cluster that a
-/// restore has replaced. A watch that has never started also fails with `Overloaded`, if the routers
-/// refuse it for the client's timeout.
+/// restore has replaced. A watch that has never started also fails with `Overloaded`, if the
+/// routers refuse it for the client's timeout.
 ///
 /// Only one thread may call {@link #next} and {@link #poll}. Interrupting that thread while it
 /// waits closes the watch. Any thread may call {@link #close}.

@@ -107,7 +107,8 @@ final class FakeSql extends SqlGrpc.SqlImplBase {
       }
 
       private void end(String sqlState) {
-        SqlEnd.Builder end = SqlEnd.newBuilder().setSupportsBegin(supportsBegin && running.hasOpen());
+        SqlEnd.Builder end =
+            SqlEnd.newBuilder().setSupportsBegin(supportsBegin && running.hasOpen());
         if (inTransaction) {
           end.setTransaction(SqlEnd.Transaction.OPEN);
         } else {

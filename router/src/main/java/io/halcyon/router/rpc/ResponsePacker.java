@@ -92,7 +92,8 @@ final class ResponsePacker {
     @Override
     public synchronized void accept(Runnable task) {
       if (due.isEmpty()) {
-        var _ = loop.schedule(() -> take().forEach(Runnable::run), DELAY_MILLIS, TimeUnit.MILLISECONDS);
+        var _ =
+            loop.schedule(() -> take().forEach(Runnable::run), DELAY_MILLIS, TimeUnit.MILLISECONDS);
       }
       due.add(task);
     }

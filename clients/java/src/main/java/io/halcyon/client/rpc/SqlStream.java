@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// further messages only as the caller takes them. A slow reader thus applies backpressure to the
 /// query.
 ///
-/// Only one thread may call {@link #next}, {@link #hasNext} and {@link #awaitReady}. The other methods are
-/// thread-safe.
+/// Only one thread may call {@link #next}, {@link #hasNext} and {@link #awaitReady}. The other
+/// methods are thread-safe.
 public final class SqlStream implements AutoCloseable {
   private static final int WINDOW = 12;
 

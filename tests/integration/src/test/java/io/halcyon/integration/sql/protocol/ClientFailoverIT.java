@@ -102,10 +102,14 @@ class ClientFailoverIT {
   @Test
   void aListenerThatFallsTooFarBehindGetsAGap() {
     try (SqlListener listener = sql.listen("c");
- SqlListener attentive = sql.listen("c")) {
+        SqlListener attentive = sql.listen("c")) {
       for (int round = 0; round < 5; round++) {
-        sql.query("SELECT pg_notify('c', rpad((500 * $1 + n)::text, 7900)) FROM generate_series(0, 499) n", round);
- for (int n = 0; n < 500; n++) { assertThat(payload(attentive)).hasSize(7900); }
+        sql.query(
+            "SELECT pg_notify('c', rpad((500 * $1 + n)::text, 7900)) FROM generate_series(0, 499) n",
+            round);
+        for (int n = 0; n < 500; n++) {
+          assertThat(payload(attentive)).hasSize(7900);
+        }
       }
       int received = 0;
       ListenEvent event = listener.poll(PATIENCE).orElseThrow();
@@ -123,13 +127,15 @@ class ClientFailoverIT {
     sql.update("CREATE DATABASE doomed");
     try (SqlListener listener = sql.with(SqlOptions.DEFAULT.in("doomed")).listen("d")) {
       sql.update("DROP DATABASE doomed WITH (FORCE)");
-      assertThatThrownBy(() -> {
-            while (true) {
-              assertThat(listener.poll(PATIENCE)).containsInstanceOf(ListenEvent.Gap.class);
-              // It has reconnected just before the database was gone.
-              sql.query("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE query = 'LISTEN \"d\"'");
-            }
-          })
+      assertThatThrownBy(
+              () -> {
+                while (true) {
+                  assertThat(listener.poll(PATIENCE)).containsInstanceOf(ListenEvent.Gap.class);
+                  // It has reconnected just before the database was gone.
+                  sql.query(
+                      "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE query = 'LISTEN \"d\"'");
+                }
+              })
           .isInstanceOf(SqlException.class)
           .hasMessageContaining("3D000");
     }
@@ -170,7 +176,8 @@ class ClientFailoverIT {
 
   @Test
   void aRepeatedRequestIdReturnsTheStoredRows() {
-    sql.update("CREATE TABLE orders (id serial PRIMARY KEY, paid bool, weight real, note text, raw bytea)");
+    sql.update(
+        "CREATE TABLE orders (id serial PRIMARY KEY, paid bool, weight real, note text, raw bytea)");
     SqlRequestId id = sql.newRequestId();
     String insert =
         "INSERT INTO orders (paid, weight, raw) VALUES (NULL, $1, $2), (true, NULL, NULL) RETURNING *";
@@ -183,7 +190,8 @@ class ClientFailoverIT {
     String stored = sql.query("SELECT * FROM orders ORDER BY id").toString();
     assertThat(first).hasSize(2).hasToString(stored);
     assertThat(again).hasToString(stored);
-    assertThatThrownBy(() -> sql.update(id, "DELETE FROM orders")).hasMessageContaining("request id");
+    assertThatThrownBy(() -> sql.update(id, "DELETE FROM orders"))
+        .hasMessageContaining("request id");
   }
 
   @Test
@@ -195,8 +203,10 @@ class ClientFailoverIT {
 
     assertThat(sql.batch(id, insert, rows)).containsExactly(1, 1);
     assertThat(sql.batch(id, insert, rows)).containsExactly(1, 1);
-    assertThatThrownBy(() -> sql.batch(sql.newRequestId(), insert, List.of(List.of(3, "c"), List.of(1, "d"))))
-        .isInstanceOf(SqlException.class).hasMessageEndingWith("(23505) at batch index 1");
+    assertThatThrownBy(
+            () -> sql.batch(sql.newRequestId(), insert, List.of(List.of(3, "c"), List.of(1, "d"))))
+        .isInstanceOf(SqlException.class)
+        .hasMessageEndingWith("(23505) at batch index 1");
     assertThat(sql.query("SELECT * FROM tags")).hasSize(2);
   }
 
