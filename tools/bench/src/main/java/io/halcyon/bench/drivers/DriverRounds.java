@@ -5,16 +5,17 @@ import io.halcyon.bench.load.ProcessUsage;
 import io.halcyon.bench.report.Quartiles;
 import io.halcyon.bench.report.Table;
 import io.halcyon.bench.report.Table.Column;
+import io.halcyon.core.runtime.Randomness;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.function.ToDoubleFunction;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /// Runs workloads through both drivers in closed loops, and prints a row for each. The drivers take
@@ -30,7 +31,7 @@ final class DriverRounds {
   private final List<? extends Caller> client;
   private final ProcessUsage router;
   private final ExecutorService threads;
-  private final SplittableRandom seeds = new SplittableRandom(1);
+  private final RandomGenerator seeds = Randomness.seeded(1);
   private final Table table;
 
   DriverRounds(
@@ -111,7 +112,7 @@ final class DriverRounds {
     List<Callable<Long>> loops = new ArrayList<>();
     for (int i = 0; i < workload.callers(); i++) {
       int number = i;
-      SplittableRandom random = seeds.split();
+      RandomGenerator random = Randomness.seeded(seeds.nextLong());
       loops.add(() -> {
         long done = 0;
         do {
