@@ -34,7 +34,8 @@ final class SqlDates {
       new SqlDates(
           new DateTimeFormatterBuilder()
               .append(DAY_AND_TIME)
-              .appendOffset("+HH:mm:ss", "+00")
+              // A shorter text for UTC would match the start of `+00:17:30`.
+              .appendOffset("+HH:mm:ss", "+00:00:00")
               .toFormatter(Locale.ROOT));
 
   private final DateTimeFormatter common;

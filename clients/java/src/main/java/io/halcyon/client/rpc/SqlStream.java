@@ -113,6 +113,9 @@ public final class SqlStream implements AutoCloseable {
   /// @param timeoutNanos `Long.MAX_VALUE` for no timeout
   /// @return null if the wait timed out
   public @Nullable Item next(long timeoutNanos) throws InterruptedException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException(); // as the queue would, however the responses were packed
+    }
     if (!unpacked.isEmpty()) {
       return new Item.Message(unpacked.removeFirst());
     }
