@@ -6,7 +6,7 @@ package io.halcyon.client;
 public interface ListenHandler {
   void received(ListenEvent event);
 
-  /// Called at most once, when listening has ended for good, unless its owner has closed it.
+  /// Called at most once, when listening has ended, unless its owner has closed it.
   ///
   /// @param cause what [SqlListener#next] would throw, or what [#received] has thrown
   default void failed(Throwable cause) {}

@@ -96,7 +96,7 @@ public final class Listening implements AutoCloseable {
     if (future.complete(this)) {
       run(first, handler);
     } else {
-      close(); // canceled, so nobody else can
+      close(); // the future was canceled, so the caller cannot
     }
   }
 

@@ -85,7 +85,7 @@ public final class SqlListener implements AutoCloseable {
   /// Waits for the next event.
   ///
   /// @return empty if the listener or its client is closed
-  /// @throws HalcyonException if listening has failed for good, as when the login is refused
+  /// @throws HalcyonException if listening has failed, as when the login is refused
   /// @throws SqlException likewise, as when the database has been dropped
   public Optional<ListenEvent> next() {
     return poll(FOREVER);

@@ -42,11 +42,12 @@ class SourceFilesTest {
     assertThat(mainSourcesWith(SQLSTATE)).containsExactly("SqlState.java");
   }
 
-  /// The checkers use nothing of the SQL engine that they test.
+  /// The checkers use nothing of the SQL engine that they test, and the client contains none.
   @Test
   void onlyOneClassEachQuotesLiteralsAndNames() {
     assertThat(mainSourcesWith(DOUBLED_QUOTE))
-        .containsExactly("QuotedLiteral.java", "QuotedName.java", "SqlSubscriber.java");
+        .containsExactly(
+            "Listening.java", "QuotedLiteral.java", "QuotedName.java", "SqlSubscriber.java");
   }
 
   private static Set<String> mainSourcesWith(Pattern pattern) {
