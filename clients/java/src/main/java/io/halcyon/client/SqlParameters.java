@@ -1,8 +1,10 @@
 package io.halcyon.client;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.proto.v1.SqlParameter;
+import io.halcyon.rpc.FrameMethods;
 import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -65,6 +67,16 @@ final class SqlParameters {
           Map.entry(UUID.class, 2951));
 
   private SqlParameters() {}
+
+  /// @throws SqlException 54000 if a request is too large for the router
+  static void requireSendable(MessageLite request) {
+    if (request.getSerializedSize() > FrameMethods.FRAME_BYTES_MAX) {
+      throw SqlException.of(
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "a statement of %d bytes with its parameters exceeds the gRPC limit of %d bytes; use COPY or the PostgreSQL protocol"
+              .formatted(request.getSerializedSize(), FrameMethods.FRAME_BYTES_MAX));
+    }
+  }
 
   /// Returns immutable values that [#of] converts as it would the given ones now.
   static Object[] encoded(@Nullable Object[] values) {
@@ -140,22 +152,22 @@ final class SqlParameters {
 
   private static SqlParameter time(Temporal time) {
     if (time instanceof LocalDate date) {
-      return text(DATE, date.toString());
+      return text(DATE, SqlDates.DATE.format(date));
     }
     if (time instanceof LocalTime ofDay) {
       return text(TIME, ofDay.toString());
     }
     if (time instanceof LocalDateTime local) {
-      return text(TIMESTAMP, local.toString());
+      return text(TIMESTAMP, SqlDates.TIMESTAMP.format(local));
     }
     if (time instanceof OffsetDateTime moment) {
-      return text(TIMESTAMPTZ, moment.toString());
+      return text(TIMESTAMPTZ, SqlDates.TIMESTAMPTZ.format(moment));
     }
     if (time instanceof ZonedDateTime moment) {
-      return text(TIMESTAMPTZ, moment.toOffsetDateTime().toString());
+      return text(TIMESTAMPTZ, SqlDates.TIMESTAMPTZ.format(moment));
     }
     if (time instanceof Instant moment) {
-      return text(TIMESTAMPTZ, moment.atOffset(ZoneOffset.UTC).toString());
+      return text(TIMESTAMPTZ, SqlDates.TIMESTAMPTZ.format(moment.atOffset(ZoneOffset.UTC)));
     }
     throw new IllegalArgumentException(
         "no SQL type for a parameter of " + time.getClass().getName());

@@ -2,8 +2,8 @@ package io.halcyon.client;
 
 import com.google.protobuf.ByteString;
 import io.halcyon.client.rpc.SqlStream;
+import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.failure.SqlState;
 import io.halcyon.proto.v1.SqlCopyData;
 import io.halcyon.proto.v1.SqlCopyEnd;
 import io.halcyon.proto.v1.SqlDescribe;
@@ -11,15 +11,17 @@ import io.halcyon.proto.v1.SqlDescription;
 import io.halcyon.proto.v1.SqlEnd;
 import io.halcyon.proto.v1.SqlErrorDetail;
 import io.halcyon.proto.v1.SqlExecute;
+import io.halcyon.proto.v1.SqlNotification;
 import io.halcyon.proto.v1.SqlOpen;
 import io.halcyon.proto.v1.SqlParameterRow;
 import io.halcyon.proto.v1.SqlRequest;
 import io.halcyon.proto.v1.SqlResponse;
 import io.halcyon.proto.v1.SqlSetting;
-import io.halcyon.rpc.FrameMethods;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -56,6 +58,10 @@ public final class SqlSession implements AutoCloseable {
   private final SqlOptions options;
   private final Supplier<String> traceparent;
   private final Map<String, String> settings = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+
+  /// The notifications that arrived before the end of a request.
+  private final Deque<SqlNotification> notifications = new ArrayDeque<>(0);
+
   private Transaction transaction = Transaction.NONE;
   private Consumer<SqlNotice> notices = ignored -> {};
   private volatile @Nullable SqlAnswer current;
@@ -63,6 +69,10 @@ public final class SqlSession implements AutoCloseable {
   private long commits;
   private SqlDeadline deadline = SqlDeadline.NONE;
   private boolean resetAfterNext;
+  private boolean routerSupportsBegin;
+
+  /// Whether the status is `OPEN`, but the router has not confirmed the `BEGIN` yet.
+  private boolean beginPending;
 
   /// Whether the session is known to be in the state in which it was opened.
   private boolean clean;
@@ -89,6 +99,17 @@ public final class SqlSession implements AutoCloseable {
   /// Asks the router to reset the session after the next request, which saves a round trip.
   void resetAfterNext() {
     resetAfterNext = true;
+  }
+
+  /// Begins a transaction. If the router can, it does so with the first statement, which saves a
+  /// round trip.
+  void begin(SqlDeadline within) {
+    if (routerSupportsBegin) {
+      beginPending = true;
+      transaction = Transaction.OPEN;
+    } else {
+      control("BEGIN", within);
+    }
   }
 
   /// Rolls back an open transaction, and starts a reset unless the router has confirmed one.
@@ -122,19 +143,18 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /// Opens the session. Must be called exactly once.
-  void open() {
-    options
-        .settings()
-        .forEach((name, value) ->
-            Text.forSql(value, "setting " + Text.forSql(name, "a setting's name")));
+  void open(boolean acceptsNotifications) {
+    options.requireValidText();
     SqlAnswer answer =
         ask(
             SqlRequest.newBuilder()
                 .setOpen(
                     SqlOpen.newBuilder()
-                        .setUser(Text.forSql(options.user(), "the user name"))
-                        .setDatabase(Text.forSql(options.database(), "the database name"))
-                        .putAllSettings(options.settings())),
+                        .setUser(options.user())
+                        .setDatabase(options.database())
+                        .setNotifications(acceptsNotifications)
+                        .putAllSettings(options.settings())
+                        .setPackResponses(true)),
             false,
             SqlDeadline.NONE);
     if (answer.next() != null) {
@@ -220,7 +240,7 @@ public final class SqlSession implements AutoCloseable {
     if (transaction != Transaction.NONE || batch.isEmpty()) {
       return batch.run(rows -> runEach(sql, rows, within));
     }
-    control("BEGIN", within);
+    begin(within);
     try {
       long[] counts = batch.run(rows -> runEach(sql, rows, within));
       control("COMMIT", within);
@@ -353,6 +373,42 @@ public final class SqlSession implements AutoCloseable {
     return tag.startsWith("COPY ") ? Long.parseLong(tag.substring("COPY ".length())) : 0;
   }
 
+  /// Runs `LISTEN` statements, whose loss is not ambiguous.
+  void listen(String statements) {
+    new SqlResult(ask(request(statements), false, deadline.started())).finish();
+  }
+
+  void notified(SqlNotification notification) {
+    notifications.add(notification);
+  }
+
+  /// Waits for a notification while no request is running.
+  ///
+  /// @throws HalcyonException when the session has ended
+  ListenEvent.Notification nextNotification() {
+    SqlNotification next = notifications.isEmpty() ? awaitNotification() : notifications.remove();
+    return new ListenEvent.Notification(next.getChannel(), next.getPayload(), next.getProcessId());
+  }
+
+  private SqlNotification awaitNotification() {
+    Failure why;
+    try {
+      SqlStream.Item item = stream.next(Long.MAX_VALUE);
+      if (item instanceof SqlStream.Item.Message message && message.response().hasNotification()) {
+        return message.response().getNotification();
+      }
+      why =
+          item instanceof SqlStream.Item.Ended ended
+              ? ended.failure()
+              : new Failure.Internal("the router sent a response without a request");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      why = new Failure.Unavailable("interrupted while waiting for a notification");
+    }
+    close();
+    throw new HalcyonException(why);
+  }
+
   /// Requests cancellation of the running statement, which then fails with 57014. Does nothing if
   /// no statement is running. Any thread may call this method.
   public void cancel() {
@@ -413,15 +469,15 @@ public final class SqlSession implements AutoCloseable {
   private SqlAnswer ask(SqlRequest.Builder request, boolean mayChange, SqlDeadline within) {
     abandonAnswer();
     within.requireTimeLeft();
+    if (beginPending && request.hasExecute()) {
+      request.getExecuteBuilder().setBegin(true);
+    } else if (beginPending) {
+      control("", within); // an empty statement carries the BEGIN
+    }
     String sql = request.getExecute().getSql();
     SqlAnswer answer = new SqlAnswer(this, stream, ++lastId, sql, mayChange, within);
     SqlRequest message = request.setId(lastId).setTraceparent(traceparent.get()).build();
-    if (message.getSerializedSize() > FrameMethods.FRAME_BYTES_MAX) {
-      throw SqlException.of(
-          SqlState.PROGRAM_LIMIT_EXCEEDED,
-          "a statement of %d bytes with its parameters exceeds the gRPC limit of %d bytes; use COPY or the PostgreSQL protocol"
-              .formatted(message.getSerializedSize(), FrameMethods.FRAME_BYTES_MAX));
-    }
+    SqlParameters.requireSendable(message);
     clean = false;
     stream.send(message);
     current = answer;
@@ -431,10 +487,10 @@ public final class SqlSession implements AutoCloseable {
   /// Returns whether sending `sql` may commit a change. In an open transaction, only a string that
   /// ends the transaction can.
   private boolean mayChange(String sql) {
-    String text = sql.stripLeading().toUpperCase(Locale.ROOT);
     if (transaction != Transaction.NONE) {
-      return text.contains("COMMIT") || text.contains("END");
+      return SqlText.mayCommit(sql);
     }
+    String text = sql.stripLeading().toUpperCase(Locale.ROOT);
     boolean asks =
         text.startsWith("SELECT")
             || text.startsWith("SHOW")
@@ -450,10 +506,17 @@ public final class SqlSession implements AutoCloseable {
     return commits;
   }
 
-  void completed(String tag) {
+  /// Records a command tag. Returns false for that of the pending `BEGIN`, which the application
+  /// has not sent.
+  boolean completed(String tag) {
+    if (beginPending) {
+      beginPending = false;
+      return false;
+    }
     if (tag.equals("COMMIT")) {
       commits++;
     }
+    return true;
   }
 
   void set(SqlSetting setting) {
@@ -470,6 +533,11 @@ public final class SqlSession implements AutoCloseable {
   void ended(SqlEnd end) {
     current = null;
     clean = end.getSessionReset();
+    routerSupportsBegin |= end.getSupportsBegin();
+    if (beginPending) {
+      // The request failed before its BEGIN, so no failed transaction stops later statements.
+      close();
+    }
     transaction =
         switch (end.getTransaction()) {
           case TRANSACTION_UNSPECIFIED, UNRECOGNIZED -> Transaction.NONE;

@@ -42,6 +42,44 @@ class SqlPoolIT {
   }
 
   @Test
+  void aBeginCostsNoRequestIfTheRouterSupportsThat() {
+    router.supportsBegin = true;
+    SqlClient sql = connected.client().sql();
+    assertThat(sql.<List<SqlRow>>transact(session -> session.query("SELECT n"))).hasSize(3);
+    sql.transact(session -> session.describe("SELECT 1"));
+    assertThat(sql.transact(SqlSession::transaction)).isEqualTo(SqlSession.Transaction.OPEN);
+    sql.query("SELECT 1");
+    assertThat(String.join("; ", router.received))
+        .isEqualTo(
+            "OPEN; BEGIN + SELECT n; COMMIT; BEGIN + ; DESCRIBE; COMMIT; BEGIN + COMMIT; SELECT 1");
+  }
+
+  @Test
+  void noStatementRunsOutsideATransactionWhoseBeginFailed() {
+    router.supportsBegin = true;
+    router.failing = "UPDATE a";
+    connected
+        .client()
+        .sql()
+        .transact(session -> {
+          if (!router.failing.isEmpty()) {
+            assertThatThrownBy(() -> session.update("UPDATE a")).hasMessageContaining("57014");
+            router.failing = "";
+          }
+          return session.update("UPDATE b");
+        });
+    assertThat(router.received)
+        .containsExactly("OPEN", "BEGIN + UPDATE a", "OPEN", "BEGIN + UPDATE b", "COMMIT");
+  }
+
+  @Test
+  void aLostStatementThatCannotCommitIsNotAmbiguous() {
+    router.losses.set(1);
+    connected.client().sql().transact(session -> session.update("UPDATE lost SET pending = 1"));
+    assertThat(router.received).filteredOn("COMMIT"::equals).hasSize(1);
+  }
+
+  @Test
   void aRouterThatConfirmsNoResetIsToldToDiscardAll() {
     router.resets = false;
     SqlClient sql = connected.client().sql();
@@ -120,6 +158,52 @@ class SqlPoolIT {
         assertThat(ran).isEqualTo(texts);
         assertThat(router.refusals).hasValue(0);
       }
+    }
+  }
+
+  @Test
+  void aSessionOfOnesOwnTakesItsTurnAtTheRolesLimit() throws Exception {
+    router.sessionsMax = 1;
+    Duration hour = Duration.ofHours(1); // no caller tries a further slot
+    try (HalcyonClient client =
+            HalcyonClient.builder()
+                .addresses(connected.router().address())
+                .retry(new RetryPolicy(9, hour, hour, Duration.ofSeconds(30)))
+                .timeout(Duration.ofSeconds(30))
+                .build();
+        var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      SqlClient sql = client.sql();
+      CompletableFuture<Void> release = occupy(sql);
+      Future<?> before = sql.async().query("SELECT 1");
+      Eventually.holds(
+          "it is refused", () -> router.refusals.get() == 1 && sql.pool().usage().waiting() == 1);
+      Future<SqlSession> own = threads.submit(sql::open);
+      Eventually.holds("it waits", () -> own.isDone() || sql.pool().usage().waiting() == 2);
+      Future<?> after = sql.async().query("SELECT 3");
+      release.complete(null);
+      try (SqlSession session = own.get()) {
+        session.query("SELECT 2");
+      }
+      assertThat(before).isDone();
+      assertThat(after.cancel(false)).isTrue();
+      assertThat(router.received).endsWith("SELECT 1", "OPEN", "SELECT 2");
+      assertThat(sql.pool().usage().used()).isZero();
+    }
+  }
+
+  @Test
+  void aSessionOfOnesOwnPassesCallsThatWaitForThePoolsSize() {
+    try (HalcyonClient client = clientWith(SqlPoolConfig.DEFAULT.sessionsMax(1))) {
+      CompletableFuture<Void> release = occupy(client.sql());
+      CompletableFuture<?> waiting = client.sql().async().query("SELECT 1");
+      try (SqlSession _ = client.sql().open()) {
+        router.sessionsMax = 2;
+        assertThatThrownBy(client.withTimeout(Duration.ofSeconds(1)).sql()::open)
+            .hasMessageContaining("too many connections for role");
+        assertThat(waiting).isNotDone();
+      }
+      release.complete(null);
+      waiting.join();
     }
   }
 
