@@ -128,7 +128,7 @@ class ClusterChaosTest {
       throws IOException, InterruptedException {
     List<NemesisKind> full =
         NemesisKind.named("all").orElseThrow().stream()
-            .filter(kind -> backend.disturbsNetwork() || !kind.needsNetwork())
+            .filter(kind -> backend.losesPackets() || !kind.needsPacketLoss())
             .filter(kind -> kind.nodesMin() <= NODES)
             .filter(kind -> disks.isPresent() || !kind.needsDisks())
             .toList();

@@ -5,6 +5,7 @@ import static io.halcyon.chaos.cluster.ServerId.router;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.chaos.cluster.Backend;
+import io.halcyon.chaos.cluster.LinkFaults;
 import io.halcyon.chaos.cluster.LocalCluster;
 import io.halcyon.chaos.cluster.LocalSpec;
 import io.halcyon.chaos.cluster.Network;
@@ -19,6 +20,7 @@ import io.halcyon.testkit.FileSearch;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -74,15 +76,12 @@ class ThreeRegionsIT {
             LocalSpec.IMAGE,
             Optional.empty());
     try (LocalCluster cluster = new LocalCluster(spec, spec.launch(), 3, ThreeRegionsIT::labels)) {
-      REGIONS.values().forEach(cluster::colocate);
       cluster.servers().forEach(cluster::start);
       cluster.awaitReady(PATIENCE);
       try (HalcyonClient eu = HalcyonClient.connect(cluster.address(router(1)));
           HalcyonClient us = HalcyonClient.connect(cluster.address(router(2)))) {
         createTables(eu.sql());
-        cluster
-            .servers()
-            .forEach(server -> cluster.machine(server).slowNetwork(ONE_WAY, Duration.ZERO));
+        separateRegions(cluster);
         latencies(cluster, eu.sql(), us.sql());
         lose(cluster, "ap", us.sql());
         lose(cluster, "eu", us.sql());
@@ -97,6 +96,18 @@ class ThreeRegionsIT {
       cluster.servers().forEach(cluster::kill);
       searchDisks(cluster);
     }
+  }
+
+  private static void separateRegions(LocalCluster cluster) {
+    Map<Network.Link, LinkFaults.Delay> delays = new HashMap<>();
+    for (ServerId from : cluster.servers()) {
+      for (ServerId to : cluster.servers()) {
+        if (!regionOf(from).equals(regionOf(to))) {
+          delays.put(new Network.Link(from, to), new LinkFaults.Delay(ONE_WAY, Duration.ZERO));
+        }
+      }
+    }
+    assertThat(cluster.delay(delays)).containsOnlyKeys(cluster.servers());
   }
 
   private static String regionOf(ServerId server) {

@@ -1,8 +1,10 @@
 package io.halcyon.testkit;
 
 import io.halcyon.node.cluster.ClusterView;
-import io.netty.channel.ChannelFactory;
-import io.netty.channel.socket.nio.NioSocketChannel;
+import io.halcyon.rpc.link.FaultySockets;
+import io.halcyon.rpc.link.LinkGate;
+import io.halcyon.rpc.link.LinkState;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -28,7 +30,7 @@ public final class ClusterNetwork {
   private final Set<Link> blocked = ConcurrentHashMap.newKeySet();
   private final Set<Integer> isolated = ConcurrentHashMap.newKeySet();
   private final Set<Integer> paused = ConcurrentHashMap.newKeySet();
-  private final Set<LinkGate> gates = ConcurrentHashMap.newKeySet();
+  private final Map<Integer, FaultySockets> sockets = new ConcurrentHashMap<>();
   private volatile Duration nodeRoundTrip = Duration.ZERO;
   private volatile Duration routerRoundTrip = Duration.ZERO;
 
@@ -90,7 +92,7 @@ public final class ClusterNetwork {
   public void heal() {
     blocked.clear();
     isolated.clear();
-    gates.forEach(LinkGate::release);
+    sockets.values().forEach(FaultySockets::release);
   }
 
   private void blockBothWays(int one, int other) {
@@ -111,7 +113,7 @@ public final class ClusterNetwork {
 
   void resume(EmbeddedNode node) {
     paused.remove(node.number());
-    gates.forEach(LinkGate::release);
+    sockets.values().forEach(FaultySockets::release);
   }
 
   /// Registers a node's listen addresses, given as `host:port`.
@@ -121,22 +123,19 @@ public final class ClusterNetwork {
     }
   }
 
-  /// Returns the factory for the outgoing connections of a node or the router. Every connection
-  /// within the cluster comes from such a factory, so one gate at the connecting end controls both
-  /// directions.
-  ChannelFactory<NioSocketChannel> sockets(int owner) {
-    return () -> {
-      var socket = new NioSocketChannel();
-      LinkGate gate = gate(owner);
-      socket.pipeline().addFirst(gate, new LinkDelay(port -> oneWayNanos(owner, ownerOf(port))));
-      gates.add(gate);
-      var _ = socket.closeFuture().addListener(_ -> gates.remove(gate));
-      return socket;
-    };
+  /// Returns the factory for the outgoing connections of a node or the router.
+  FaultySockets sockets(int owner) {
+    return sockets.computeIfAbsent(owner, _ -> new FaultySockets(peer -> state(owner, peer)));
   }
 
   LinkGate gate(int owner) {
-    return new LinkGate(port -> passes(owner, ownerOf(port)), port -> passes(ownerOf(port), owner));
+    return new LinkGate(peer -> state(owner, peer));
+  }
+
+  private LinkState state(int owner, InetSocketAddress peer) {
+    int other = ownerOf(peer.getPort());
+    long nanos = oneWayNanos(owner, other);
+    return new LinkState(passes(owner, other), passes(other, owner), nanos, nanos);
   }
 
   private long oneWayNanos(int from, int to) {

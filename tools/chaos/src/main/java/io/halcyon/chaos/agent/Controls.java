@@ -11,28 +11,22 @@ import java.util.random.RandomGenerator;
 /// A memory-mapped file through which the test controls the agent in a server process.
 ///
 /// Layout, numbers of 8 bytes each: `clock offset, ms | clock drift, ppm | start of the drift, ms |
-/// pause before each fsync, ns | inbound delay, ns | maximum jitter, ns | heap to leave free,
-/// bytes; 0: all | heap filled, bytes | shard whose log entries are delayed; 0: none | number of
-/// delayed entries | shard whose SST files should be unreadable, plus 1; 0: none | the same, as
-/// applied by the server | number of delayed socket reads`. The server writes the filled heap, the
-/// number of delayed entries and the last two numbers; the test writes the rest. One byte follows
-/// for each host of the subnet: 1 if traffic from that host is not delayed.
+/// pause before each fsync, ns | heap to leave free, bytes; 0: all | heap filled, bytes | shard
+/// whose log entries are delayed; 0: none | number of delayed entries | shard whose SST files
+/// should be unreadable, plus 1; 0: none | the same, as applied by the server`. The server writes
+/// the filled heap, the number of delayed entries and the last number; the test writes the rest.
 final class Controls {
   private static final int AHEAD = 0;
   private static final int TOO_FAST = 8;
   private static final int SINCE = 16;
   private static final int FORCE_PAUSE = 24;
-  private static final int DELAY = 32;
-  private static final int JITTER = 40;
-  private static final int HEAP_LEFT = 48;
-  private static final int HEAP_HELD = 56;
-  private static final int HELD_SHARD = 64;
-  private static final int ENTRIES_HELD = 72;
-  private static final int UNREADABLE_WANTED = 80;
-  private static final int UNREADABLE_DONE = 88;
-  private static final int ARRIVALS_DELAYED = 96;
-  private static final int NEAR = 104;
-  private static final int BYTES = NEAR + 256;
+  private static final int HEAP_LEFT = 32;
+  private static final int HEAP_HELD = 40;
+  private static final int HELD_SHARD = 48;
+  private static final int ENTRIES_HELD = 56;
+  private static final int UNREADABLE_WANTED = 64;
+  private static final int UNREADABLE_DONE = 72;
+  private static final int BYTES = 80;
   private static final long MILLION = 1_000_000;
 
   private final ByteBuffer numbers;
@@ -123,35 +117,5 @@ final class Controls {
 
   long unreadable() {
     return numbers.getLong(UNREADABLE_DONE) - 1;
-  }
-
-  /// @param leastNanos the minimum delay of all inbound traffic
-  /// @param jitterNanos the maximum additional delay
-  void delay(long leastNanos, long jitterNanos) {
-    numbers.putLong(JITTER, jitterNanos);
-    numbers.putLong(DELAY, leastNanos);
-  }
-
-  synchronized void countDelayedArrival() {
-    numbers.putLong(ARRIVALS_DELAYED, delayedArrivals() + 1);
-  }
-
-  long delayedArrivals() {
-    return numbers.getLong(ARRIVALS_DELAYED);
-  }
-
-  /// @param host the last byte of its address
-  void near(int host) {
-    numbers.put(NEAR + host, (byte) 1);
-  }
-
-  boolean isNear(int host) {
-    return numbers.get(NEAR + host) != 0;
-  }
-
-  /// Returns a random delay for inbound data.
-  long delayNanos(RandomGenerator random) {
-    long least = numbers.getLong(DELAY);
-    return least == 0 ? 0 : least + random.nextLong(numbers.getLong(JITTER) + 1);
   }
 }

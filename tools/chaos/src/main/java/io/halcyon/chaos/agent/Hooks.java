@@ -80,18 +80,6 @@ public final class Hooks {
     }
   }
 
-  /// Returns the delay to inject before data from the network arrives.
-  static long arrivalDelayNanos(RandomGenerator random, @Nullable SocketAddress sender) {
-    Controls set = controls;
-    if (set != null
-        && sender instanceof InetSocketAddress from
-        && from.getAddress() instanceof Inet4Address host
-        && set.isNear(Byte.toUnsignedInt(host.getAddress()[3]))) {
-      return 0;
-    }
-    return set == null ? 0 : set.delayNanos(random);
-  }
-
   private static void note(FileChannel channel, long position) throws IOException {
     Path log = LOGS.get(channel);
     SyncedPositions positions = syncedPositions;

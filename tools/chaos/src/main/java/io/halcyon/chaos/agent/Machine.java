@@ -54,6 +54,11 @@ public final class Machine {
     }
   }
 
+  /// Returns the directory of the machine's own files, which its server can read and write.
+  public Path directory() {
+    return directory;
+  }
+
   /// Returns what the server's JVM has to be started with.
   public List<String> jvmFlags() {
     return List.of(
@@ -71,18 +76,6 @@ public final class Machine {
   /// Makes each force of the log to disk take longer.
   public void slowDisk(Duration each) {
     controls.forcePause(each.toNanos());
-  }
-
-  /// Makes everything that the server receives arrive later; what it sends does not.
-  ///
-  /// @param jitter how much more than `least` it may take; the order stays
-  public void slowNetwork(Duration least, Duration jitter) {
-    controls.delay(least.toNanos(), jitter.toNanos());
-  }
-
-  /// Returns how many socket reads the server has delayed, over all its restarts.
-  public long delayedArrivals() {
-    return controls.delayedArrivals();
   }
 
   /// Leaves the server this much of its heap for all that it holds; 0: everything. It may end of
@@ -132,12 +125,5 @@ public final class Machine {
   /// @return how many bytes that were
   public long loseUnforced() {
     return syncedPositions.discardUnsynced();
-  }
-
-  /// Exempts what comes from a host of the subnet from the network's delay.
-  ///
-  /// @param host the last byte of its address
-  public void near(int host) {
-    controls.near(host);
   }
 }

@@ -9,7 +9,6 @@ import java.lang.classfile.CodeTransform;
 import java.lang.classfile.Opcode;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.classfile.instruction.OperatorInstruction;
-import java.lang.classfile.instruction.ReturnInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
@@ -25,7 +24,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Instruments classes as they are loaded: their calls to the clock, disk and network, and the
+/// Instruments classes as they are loaded: their calls to the clock, disk and log, and the
 /// safeguards that an {@link InjectedDefect} disables.
 ///
 /// A patch that finds nothing to change terminates the process, because the code has changed and a
@@ -42,13 +41,10 @@ final class Patches implements ClassFileTransformer {
           CHANNEL,
           File.class.describeConstable().orElseThrow(),
           OpenOption[].class.describeConstable().orElseThrow());
-  private static final ClassDesc PIPELINE = ClassDesc.of("io.netty.channel.DefaultChannelPipeline");
 
-  /// This class and the next are referenced by name: loading Netty's classes here would prevent
-  /// them from being patched.
-  private static final String LATE_ARRIVALS = "io.halcyon.chaos.agent.LateArrivals";
-
+  /// Referenced by name: loading Ratis's classes here would prevent them from being patched.
   private static final String LATE_ENTRIES = "io.halcyon.chaos.agent.LateEntries";
+
   private static final MethodTypeDesc SUBMIT =
       MethodTypeDesc.of(
           ClassDesc.of("java.util.concurrent.CompletableFuture"),
@@ -86,7 +82,6 @@ final class Patches implements ClassFileTransformer {
         "open",
         "flush",
         "fileChannelForce");
-    add("io/netty/channel/AbstractChannel", Patches::delayArrivals, "newChannelPipeline");
     add("io/halcyon/raftstorage/ratis/RatisLog", Patches::holdEntries, "append");
     defects.forEach(this::plant);
   }
@@ -206,14 +201,6 @@ final class Patches implements ClassFileTransformer {
     } else {
       code.with(element);
     }
-  }
-
-  private static void delayArrivals(CodeBuilder code, CodeElement element) {
-    if (element instanceof ReturnInstruction) {
-      code.invokestatic(
-          ClassDesc.of(LATE_ARRIVALS), "addTo", MethodTypeDesc.of(PIPELINE, PIPELINE));
-    }
-    code.with(element);
   }
 
   private static void holdEntries(CodeBuilder code, CodeElement element) {

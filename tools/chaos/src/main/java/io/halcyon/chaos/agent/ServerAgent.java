@@ -23,5 +23,11 @@ public final class ServerAgent {
     Hooks.begin(directory, controls, !defects.contains(InjectedDefect.FSYNC));
     Thread.ofPlatform().daemon().name("chaos-heap").start(new HeapFiller(controls));
     Thread.ofPlatform().daemon().name("chaos-tables").start(new UnreadableTables(controls));
+    // A run that is killed cannot stop its servers. In a container there is no parent.
+    ProcessHandle.current().parent().ifPresent(ServerAgent::exitWith);
+  }
+
+  private static void exitWith(ProcessHandle run) {
+    var _ = run.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
   }
 }

@@ -14,11 +14,11 @@ public enum Backend {
   LOCAL("local", false);
 
   private final String title;
-  private final boolean disturbsNetwork;
+  private final boolean losesPackets;
 
-  Backend(String title, boolean disturbsNetwork) {
+  Backend(String title, boolean losesPackets) {
     this.title = title;
-    this.disturbsNetwork = disturbsNetwork;
+    this.losesPackets = losesPackets;
   }
 
   public String title() {
@@ -34,9 +34,9 @@ public enum Backend {
     return Arrays.stream(values()).map(Backend::title).toList();
   }
 
-  /// Returns whether this backend supports network faults.
-  public boolean disturbsNetwork() {
-    return disturbsNetwork;
+  /// Returns whether this backend has firewalls, which packet loss needs.
+  public boolean losesPackets() {
+    return losesPackets;
   }
 
   /// Returns why this backend is unavailable on this machine, and the remedy; empty if it is

@@ -88,6 +88,11 @@ public interface ClusterDriver extends AutoCloseable {
   /// Returns the network between the servers; empty if this kind of cluster cannot disturb it.
   Optional<Network> network();
 
+  /// Replaces the delays of the links between servers, and waits until they are applied.
+  ///
+  /// @return how many socket operations each running server has delayed since its start
+  Map<ServerId, Long> delay(Map<Network.Link, LinkFaults.Delay> delays);
+
   /// Returns the disks of the nodes; empty if they have none of their own.
   Optional<Disks> disks();
 

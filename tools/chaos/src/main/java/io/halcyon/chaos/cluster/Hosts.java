@@ -29,7 +29,7 @@ interface Hosts extends AutoCloseable {
   ServerIncarnation.Starter prepare(
       ServerId server, ServerLaunch launch, List<String> arguments, List<Path> directories);
 
-  /// Returns the network between the hosts; empty if it does not support faults.
+  /// Returns the network between the hosts; empty if they have no firewalls.
   Optional<Network> network();
 
   /// Removes the hosts. The processes must have exited. Idempotent.

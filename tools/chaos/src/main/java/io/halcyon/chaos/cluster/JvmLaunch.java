@@ -48,7 +48,7 @@ public record JvmLaunch(JvmCommand jvm) implements ServerLaunch {
 
   @Override
   public JvmLaunch forServer(ServerId server, Machine machine) {
-    return with(machine.jvmFlags());
+    return with(machine.jvmFlags()).with(List.of(ServerLinks.fileOf(machine).jvmFlag(server)));
   }
 
   @Override

@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// A cluster of processes on this machine, data and logs below one directory. Processes die with
-/// this JVM, unless that is itself killed.
+/// this JVM. If that is killed, those with the agent exit by themselves.
 ///
 /// Not thread-safe.
 public final class LocalCluster implements ClusterDriver {
@@ -46,6 +46,7 @@ public final class LocalCluster implements ClusterDriver {
   private final List<String> unexpectedExits = new ArrayList<>();
   private final Optional<MountedDisks> disks;
   private final Hosts hosts;
+  private final ServerLinks links;
   private final LocalSpec spec;
   private final Commands commands;
   private final Function<ServerId, List<String>> flags;
@@ -80,6 +81,7 @@ public final class LocalCluster implements ClusterDriver {
     List<ServerId> nodes = numbered(spec.nodes(), ServerId::node);
     List<ServerId> routers = numbered(spec.routers(), ServerId::router);
     hosts = spec.backend().hosts(Stream.concat(nodes.stream(), routers.stream()).toList(), spec);
+    links = new ServerLinks(this, hosts);
     disks = spec.disks().map(MountedDisks::new);
     Runtime.getRuntime().addShutdownHook(endAtExit);
     List<String> contacts =
@@ -171,7 +173,20 @@ public final class LocalCluster implements ClusterDriver {
 
   @Override
   public Optional<Network> network() {
-    return hosts.network();
+    return hosts.network().or(() -> Optional.of(links).filter(_ -> followsLinks()));
+  }
+
+  /// A script may start a release that cannot.
+  private boolean followsLinks() {
+    return spec.launch() instanceof JvmLaunch;
+  }
+
+  @Override
+  public Map<ServerId, Long> delay(Map<Network.Link, LinkFaults.Delay> delays) {
+    if (!followsLinks()) {
+      throw new IllegalStateException("servers that a script has started cannot delay their links");
+    }
+    return links.delay(delays);
   }
 
   @Override
@@ -193,18 +208,6 @@ public final class LocalCluster implements ClusterDriver {
   /// Returns a server's metrics in Prometheus' text format.
   public String metrics(ServerId server) throws IOException {
     return server(server).metrics();
-  }
-
-  /// Exempts the traffic among some servers, and that from clients, from their machines' delay.
-  /// Needs network namespaces.
-  public void colocate(List<ServerId> region) {
-    for (ServerId server : region) {
-      machine(server).near(NamespaceHosts.SELF);
-      for (ServerId other : region) {
-        String host = hosts.host(other);
-        machine(server).near(Integer.parseInt(host.substring(host.lastIndexOf('.') + 1)));
-      }
-    }
   }
 
   @Override

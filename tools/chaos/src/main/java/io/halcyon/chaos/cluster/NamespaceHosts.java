@@ -19,7 +19,7 @@ final class NamespaceHosts implements Hosts {
   private static final Pattern NAMED = Pattern.compile(NAME + "(\\d+)-\\S+");
   private static final String LINK = "eth0";
   private static final String BRIDGE = "bridge";
-  static final int SELF = 254;
+  private static final int SELF = 254;
 
   private final String ip;
   private final String run = NAME + ProcessHandle.current().pid() + "-";

@@ -24,6 +24,17 @@ public record ServerId(Kind kind, int number) {
     return new ServerId(Kind.ROUTER, number);
   }
 
+  /// The inverse of {@link #toString}.
+  ///
+  /// @throws IllegalArgumentException if the text is no such name
+  public static ServerId parse(String name) {
+    if (!name.matches("[nr][0-9]{1,9}")) {
+      throw new IllegalArgumentException("not the name of a server: " + name);
+    }
+    return new ServerId(
+        name.startsWith("n") ? Kind.NODE : Kind.ROUTER, Integer.parseInt(name.substring(1)));
+  }
+
   public boolean isNode() {
     return kind == Kind.NODE;
   }

@@ -2,6 +2,8 @@ package io.halcyon.chaos.launcher;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,6 +53,25 @@ public final class Processes {
       throws IOException, InterruptedException {
     String kill = "kill -" + name + " " + process.pid();
     return new ProcessBuilder("/bin/sh", "-c", kill).start().waitFor() == 0;
+  }
+
+  /// Returns whether SIGSTOP has frozen a process.
+  public static boolean isPaused(ProcessHandle process) throws IOException {
+    String pid = Long.toString(process.pid());
+    if (!Files.isDirectory(Path.of("/proc/self"))) {
+      try (InputStream state = builder(List.of("ps", "-o", "stat=", "-p", pid)).start().getInputStream()) {
+        return new String(state.readAllBytes(), StandardCharsets.UTF_8).strip().startsWith("T");
+      }
+    }
+    try {
+      String stat = Files.readString(Path.of("/proc", pid, "stat"), StandardCharsets.ISO_8859_1);
+      return stat.startsWith(") T", stat.lastIndexOf(')'));
+    } catch (IOException e) {
+      if (process.isAlive()) {
+        throw e;
+      }
+      return false;
+    }
   }
 
   /// Terminates a process (SIGTERM), and kills it (SIGKILL) if that takes longer than `timeout`.

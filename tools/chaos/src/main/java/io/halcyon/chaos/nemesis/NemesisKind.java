@@ -134,9 +134,9 @@ public enum NemesisKind {
     return description;
   }
 
-  /// Returns whether it needs network faults, which not every backend supports.
-  public boolean needsNetwork() {
-    return family.equals("partition") || family.equals("loss") || this == ISOLATE_ROUTER;
+  /// Returns whether it needs a backend that can lose packets.
+  public boolean needsPacketLoss() {
+    return this == LOSS;
   }
 
   /// Returns whether it comes after the other kinds in each round. An outage is so long that it

@@ -1,13 +1,17 @@
 package io.halcyon.chaos.nemesis;
 
 import io.halcyon.chaos.cluster.ClusterDriver;
+import io.halcyon.chaos.cluster.LinkFaults;
+import io.halcyon.chaos.cluster.Network;
 import io.halcyon.chaos.cluster.ServerId;
 import io.halcyon.chaos.launcher.DutyCycle;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /// Slows links and processes down, and measures that it did. Driven by one thread.
 final class Slowdowns {
@@ -17,14 +21,27 @@ final class Slowdowns {
     this.cluster = cluster;
   }
 
-  void delay(List<ServerId> servers, Duration least, Duration jitter, Duration length)
+  /// Delays what some servers receive from the others.
+  ///
+  /// @return how many socket operations each server has delayed meanwhile
+  Map<ServerId, Long> delay(
+      List<ServerId> servers, Duration least, Duration jitter, Duration length)
       throws InterruptedException {
-    servers.forEach(server -> cluster.machine(server).slowNetwork(least, jitter));
+    Map<Network.Link, LinkFaults.Delay> delays = new HashMap<>();
+    for (ServerId to : servers) {
+      cluster.servers().stream()
+          .filter(from -> !from.equals(to))
+          .forEach(
+              from -> delays.put(new Network.Link(from, to), new LinkFaults.Delay(least, jitter)));
+    }
+    Map<ServerId, Long> delayed = new HashMap<>();
     try {
+      cluster.delay(delays).forEach((server, before) -> delayed.put(server, -before));
       Nemesis.elapse(length);
     } finally {
-      servers.forEach(server -> cluster.machine(server).slowNetwork(Duration.ZERO, Duration.ZERO));
+      cluster.delay(Map.of()).forEach((server, after) -> delayed.merge(server, after, Long::sum));
     }
+    return delayed;
   }
 
   /// The servers must be ready, so that each receives something.
@@ -32,22 +49,17 @@ final class Slowdowns {
   /// @return the measured effect
   /// @throws IllegalStateException if a server has delayed nothing
   String slowLinks(Fault.SlowLinks fault) throws InterruptedException {
-    List<ServerId> servers = fault.servers();
-    List<Long> before = servers.stream().map(this::delayed).toList();
-    delay(servers, fault.least(), fault.jitter(), fault.length());
+    Map<ServerId, Long> delayed =
+        delay(fault.servers(), fault.least(), fault.jitter(), fault.length());
     List<String> counts = new ArrayList<>();
-    for (int i = 0; i < servers.size(); i++) {
-      long count = delayed(servers.get(i)) - before.get(i);
-      if (count == 0) {
-        throw new IllegalStateException("nothing that " + servers.get(i) + " received was delayed");
+    for (ServerId server : fault.servers()) {
+      long count = delayed.getOrDefault(server, 0L);
+      if (count <= 0) {
+        throw new IllegalStateException("nothing that " + server + " received was delayed");
       }
-      counts.add(count + " at " + servers.get(i));
+      counts.add(count + " at " + server);
     }
-    return "delayed socket reads: " + String.join(", ", counts);
-  }
-
-  private long delayed(ServerId server) {
-    return cluster.machine(server).delayedArrivals();
+    return "delayed socket operations: " + String.join(", ", counts);
   }
 
   /// @return the measured effect

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.chaos.agent.Machine;
 import io.halcyon.chaos.cluster.ClusterDriver;
 import io.halcyon.chaos.cluster.Disks;
+import io.halcyon.chaos.cluster.LinkFaults;
 import io.halcyon.chaos.cluster.Network;
 import io.halcyon.chaos.cluster.ServerId;
 import io.halcyon.chaos.nemesis.Fault.Silence.Means;
@@ -80,6 +81,8 @@ class NemesisTest {
         .containsExactly("cut 2", "whole", "cut 2", "whole");
     assertThat(deeds(new Fault.Loss(Map.of(ServerId.node(1), 20), BLINK)))
         .containsExactly("lose {n1=20}", "whole");
+    assertThat(deeds(new Fault.Delay(List.of(ServerId.node(1)), BLINK, BLINK, BLINK)))
+        .containsExactly("delay [n2>n1, r1>n1]", "delay []");
   }
 
   @Test
@@ -283,6 +286,13 @@ class NemesisTest {
     @Override
     public Optional<String> unready(ServerId server) {
       return Optional.empty();
+    }
+
+    @Override
+    public Map<ServerId, Long> delay(Map<Network.Link, LinkFaults.Delay> delays) {
+      deeds.add(
+          "delay " + delays.keySet().stream().map(l -> l.from() + ">" + l.to()).sorted().toList());
+      return Map.of(ServerId.router(1), 7L);
     }
 
     @Override

@@ -66,8 +66,8 @@ import picocli.CommandLine.Spec;
       "",
       "Backends: containers needs root, Docker and the project's image "
           + "(deploy/docker/prepare-debian.sh sets them up); netns needs root and the Debian "
-          + "packages iproute2 and iptables; local needs nothing but cannot inject network "
-          + "faults. Default: netns if available.",
+          + "packages iproute2 and iptables; local needs nothing but cannot lose "
+          + "packets. Default: netns if available.",
       "",
       "Exit codes: 0 valid; 1 a guarantee was violated, replicas differ or could not be"
           + " compared, the cluster or its throughput did not recover in time, an uncontended"
@@ -453,7 +453,7 @@ public final class ChaosCommand implements Callable<Integer> {
       return Backend.NETNS
           .obstacle()
           .map(reason -> {
-            terminal.err().println("Without network faults: " + reason);
+            terminal.err().println("Using the backend local: " + reason);
             return Backend.LOCAL;
           })
           .orElse(Backend.NETNS);
@@ -498,7 +498,7 @@ public final class ChaosCommand implements Callable<Integer> {
     if (nodes < kind.nodesMin()) {
       return Optional.of("that needs " + kind.nodesMin() + " nodes");
     }
-    if (kind.needsNetwork() && !chosen.disturbsNetwork()) {
+    if (kind.needsPacketLoss() && !chosen.losesPackets()) {
       return Optional.of("that needs the backend containers or netns");
     }
     if (kind.needsProc() && !System.getProperty("os.name").equals("Linux")) {

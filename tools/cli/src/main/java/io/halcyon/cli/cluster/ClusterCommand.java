@@ -20,6 +20,8 @@ import picocli.CommandLine.Spec;
       "  halcyon cluster kill n2           kill -9",
       "  halcyon cluster restart n2",
       "  halcyon cluster add-node",
+      "  halcyon cluster partition n1      cut it off from the others",
+      "  halcyon cluster heal",
       "  halcyon cluster stop"
     })
 public final class ClusterCommand implements Runnable {
@@ -39,7 +41,7 @@ public final class ClusterCommand implements Runnable {
             new StopCommand(terminal),
             new KillCommand(terminal),
             new RestartCommand(terminal),
-            new AddNodeCommand(terminal))) {
+            new AddNodeCommand(terminal), new PartitionCommand(terminal), new DelayCommand(terminal), new PauseCommand(terminal), new ResumeCommand(terminal), new HealCommand(terminal))) {
       line.addSubcommand(command);
     }
     return line;

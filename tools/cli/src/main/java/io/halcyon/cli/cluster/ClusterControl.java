@@ -1,6 +1,7 @@
 package io.halcyon.cli.cluster;
 
 import io.halcyon.certificates.LocalCertificates;
+import io.halcyon.chaos.cluster.LinkFaults;
 import io.halcyon.chaos.launcher.Processes;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.core.file.StrictFiles;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /// Implements the cluster commands. A file lock allows one command at a time per directory. Several
 /// threads may each manage a different member.
@@ -81,6 +83,45 @@ final class ClusterControl implements AutoCloseable {
     return cluster;
   }
 
+  ClusterLinks links() {
+    return new ClusterLinks(directory, cluster);
+  }
+
+  /// Changes the network faults, and prints those that are then in force.
+  void disturb(UnaryOperator<LinkFaults> change, Duration timeout) throws IOException {
+    if (running(cluster.members()).isEmpty()) {
+      throw new CommandFailure("the cluster in " + directory + " does not run");
+    }
+    setFaults(change.apply(links().faults()), timeout);
+  }
+
+  /// Ends the network faults.
+  void heal(Duration timeout) throws IOException {
+    setFaults(LinkFaults.NONE, timeout);
+  }
+
+  private void setFaults(LinkFaults faults, Duration timeout) throws IOException {
+    ClusterLinks links = links();
+    links.set(faults, timeout);
+    for (Member member : cluster.members()) {
+      String description = links.describe(faults, member);
+      if (!description.isEmpty()) {
+        say("  %-3s %s".formatted(member.name(), description));
+      }
+    }
+    if (faults.equals(LinkFaults.NONE)) {
+      say("  no network faults");
+    }
+  }
+
+  /// Freezes or resumes members.
+  void setPaused(List<Member> members, boolean paused) throws IOException, InterruptedException {
+    for (Member member : members) {
+      MemberProcess.setPaused(member, paused);
+      say("  %-3s %s".formatted(member.name(), paused ? "paused" : "resumed"));
+    }
+  }
+
   /// Adds or replaces a member, and saves the manifest.
   synchronized void add(Member member) throws IOException {
     cluster = cluster.with(member);
@@ -134,6 +175,10 @@ final class ClusterControl implements AutoCloseable {
     Path neverReady = directory.resolve(NEVER_READY_FILE);
     boolean firstStart = StrictFiles.exists(neverReady);
     List<String> runningBefore = names(running(cluster.members()));
+    if (runningBefore.isEmpty()) {
+      // Faults outlast the restart of a member, but not that of the cluster.
+      links().set(LinkFaults.NONE, timeout);
+    }
     long deadline = SystemClock.INSTANCE.monotonicNanos() + timeout.toNanos();
     try {
       start(cluster.members(), timeout);
@@ -195,7 +240,7 @@ final class ClusterControl implements AutoCloseable {
   /// Waits until members are ready.
   ///
   /// @throws CommandFailure if a member exits or the wait times out
-  void awaitReady(List<Member> members, Duration timeout) throws InterruptedException {
+  void awaitReady(List<Member> members, Duration timeout) throws IOException, InterruptedException {
     long begin = SystemClock.INSTANCE.monotonicNanos();
     List<Member> waiting = new ArrayList<>(members);
     while (!waiting.isEmpty()) {
@@ -216,11 +261,19 @@ final class ClusterControl implements AutoCloseable {
                   + timeout.toSeconds()
                   + " s: "
                   + reason.get()
+                  + faultsHint()
                   + logTail(member));
         }
       }
       new CountDownLatch(1).await(waiting.isEmpty() ? 0 : POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
+  }
+
+  private String faultsHint() throws IOException {
+    return links().faults().equals(LinkFaults.NONE)
+            && cluster.members().stream().noneMatch(MemberProcess::isPaused)
+        ? ""
+        : " (the cluster has faults; `halcyon cluster heal` ends them)";
   }
 
   private String logTail(Member member) {
@@ -238,7 +291,9 @@ final class ClusterControl implements AutoCloseable {
   }
 
   /// Stops members in parallel.
-  void stop(List<Member> members) throws InterruptedException {
+  void stop(List<Member> members) throws IOException, InterruptedException {
+    // A paused process would not handle SIGTERM.
+    setPaused(members.stream().filter(MemberProcess::isPaused).toList(), false);
     List<Thread> stopping = new ArrayList<>();
     for (Member member : members) {
       MemberProcess.process(member)
@@ -259,6 +314,11 @@ final class ClusterControl implements AutoCloseable {
                 byItself
                     ? "stopped"
                     : "did not stop within " + STOP_TIMEOUT.toSeconds() + " s, killed"));
+  }
+
+  /// Returns the members with the given names; see {@link #member}.
+  List<Member> members(List<String> names) {
+    return names.stream().distinct().map(this::member).toList();
   }
 
   /// Returns the member with the given name.

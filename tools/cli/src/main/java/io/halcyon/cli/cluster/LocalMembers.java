@@ -5,6 +5,7 @@ import io.halcyon.cli.output.Terminal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -51,7 +52,11 @@ public final class LocalMembers implements Members, AutoCloseable {
 
   @Override
   public void stop(String name) throws InterruptedException {
-    control.stop(List.of(control.member(name)));
+    try {
+      control.stop(List.of(control.member(name)));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Override
@@ -61,23 +66,20 @@ public final class LocalMembers implements Members, AutoCloseable {
 
   @Override
   public void pause(String name) throws IOException, InterruptedException {
-    signal(name, "STOP");
+    MemberProcess.setPaused(control.member(name), true);
   }
 
   @Override
   public void resume(String name) throws IOException, InterruptedException {
-    signal(name, "CONT");
+    MemberProcess.setPaused(control.member(name), false);
   }
 
   @Override
   public void awaitReady(String name, Duration timeout) throws InterruptedException {
-    control.awaitReady(List.of(control.member(name)), timeout);
-  }
-
-  private void signal(String name, String signal) throws IOException, InterruptedException {
-    ProcessHandle process = process(name);
-    if (!Processes.signal(process, signal)) {
-      throw new IOException("cannot send SIG" + signal + " to process " + process.pid());
+    try {
+      control.awaitReady(List.of(control.member(name)), timeout);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -1,5 +1,7 @@
 package io.halcyon.cli.cluster;
 
+import io.halcyon.chaos.cluster.ServerId;
+
 /// One process of a local cluster.
 ///
 /// @param name `n1`, `n2` ... for nodes, `r1`, `r2` ... for routers
@@ -11,6 +13,10 @@ public record Member(
     String name, int port, int peerPort, int httpPort, long pid, long startedMillis) {
   boolean isNode() {
     return name.startsWith("n");
+  }
+
+  ServerId id() {
+    return ServerId.parse(name);
   }
 
   /// Returns `host:port` of the gRPC server.

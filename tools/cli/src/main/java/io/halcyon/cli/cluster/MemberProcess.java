@@ -16,6 +16,7 @@ import io.halcyon.node.placement.NodeCapacities;
 import io.halcyon.proto.internal.v1.HelloResponse;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +61,8 @@ final class MemberProcess {
   static Member start(Member member, ClusterManifest cluster, Path directory) throws IOException {
     List<String> arguments = new ArrayList<>(arguments(member, cluster, directory));
     arguments.addAll(consoleFlags(member, cluster));
-    Process process = Processes.start(halcyon(arguments, cluster), log(member, directory));
+    JvmCommand jvm = jvm(cluster).with(List.of(ClusterLinks.file(directory).jvmFlag(member.id())));
+    Process process = Processes.start(halcyon(arguments, jvm), log(member, directory));
     return member.running(process.pid(), Processes.startMillis(process.toHandle()));
   }
 
@@ -71,7 +73,7 @@ final class MemberProcess {
     List<String> arguments = new ArrayList<>(arguments(member, cluster, directory));
     arguments.addFirst("config");
     Process process =
-        halcyon(arguments, cluster).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+        halcyon(arguments, jvm(cluster)).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
     try (InputStream errors = process.getErrorStream()) {
       String message = new String(errors.readAllBytes(), StandardCharsets.UTF_8).strip();
       return process.waitFor() == 0
@@ -80,13 +82,13 @@ final class MemberProcess {
     }
   }
 
-  private static ProcessBuilder halcyon(List<String> arguments, ClusterManifest cluster) {
+  private static ProcessBuilder halcyon(List<String> arguments, JvmCommand jvm) {
     List<String> command = new ArrayList<>();
     if (Files.isExecutable(SETSID)) {
       // In its own session, the process survives the closing of the terminal.
       command.add(SETSID.toString());
     }
-    command.addAll(jvm(cluster).commandLine(arguments));
+    command.addAll(jvm.commandLine(arguments));
     ProcessBuilder builder = Processes.builder(command);
     // The configuration for commands must not reach the servers.
     builder.environment().remove("HALCYON_CONFIG");
@@ -200,6 +202,29 @@ final class MemberProcess {
     return member.pid() == 0
         ? Optional.empty()
         : Processes.find(member.pid(), member.startedMillis());
+  }
+
+  static boolean isPaused(Member member) {
+    Optional<ProcessHandle> process = process(member);
+    try {
+      return process.isPresent() && Processes.isPaused(process.get());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Freezes a member (SIGSTOP) or resumes it (SIGCONT).
+  ///
+  /// @throws CommandFailure if it does not run, or belongs to another user
+  static void setPaused(Member member, boolean paused) throws IOException, InterruptedException {
+    ProcessHandle process =
+        process(member).orElseThrow(() -> new CommandFailure(member.name() + " does not run"));
+    String signal = paused ? "STOP" : "CONT";
+    if (!Processes.signal(process, signal)) {
+      throw new CommandFailure(
+          "cannot send SIG%s to %s (pid %d); run this as the user who started it"
+              .formatted(signal, member.name(), process.pid()));
+    }
   }
 
   /// Returns why a member is not ready; empty if it is.

@@ -1,5 +1,6 @@
 package io.halcyon.cli.cluster;
 
+import io.halcyon.chaos.cluster.LinkFaults;
 import io.halcyon.chaos.launcher.Processes;
 import io.halcyon.cli.output.ByteCount;
 import io.halcyon.cli.output.OutputFormat;
@@ -42,14 +43,17 @@ final class StatusCommand implements Callable<Integer> {
       throw new CommandFailure("no cluster in " + directory);
     }
     Printer printer = new Printer(terminal, format);
+    ClusterLinks links = new ClusterLinks(directory, cluster.get());
+    LinkFaults faults = links.faults();
     boolean allReady = true;
     for (Member member : cluster.get().members()) {
       Optional<ProcessHandle> process = MemberProcess.process(member);
       String state =
           process.isEmpty()
               ? "stopped"
-              : MemberProcess.unready(member).map(why -> "not ready: " + why).orElse("ready");
+              : MemberProcess.isPaused(member) ? "paused" : MemberProcess.unready(member).map(why -> "not ready: " + why).orElse("ready");
       allReady &= state.equals("ready");
+      String network = process.isEmpty() ? "" : links.describe(faults, member);
       printer.row(
           Row.of("name", member.name())
               .with("state", state)
@@ -62,6 +66,7 @@ final class StatusCommand implements Callable<Integer> {
                   "postgres",
                   member.isNode() ? null : ClusterManifest.HOST + ":" + member.peerPort())
               .with("http", ClusterManifest.HOST + ":" + member.httpPort())
+              .with("faults", network.isEmpty() ? null : network)
               .with("log", MemberProcess.log(member, directory)));
     }
     printer.end();

@@ -1,9 +1,13 @@
 package io.halcyon.cli.server;
 
+import io.halcyon.chaos.cluster.LinkFollower;
 import io.halcyon.cli.output.Logs;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.core.config.Configured;
+import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.node.Node;
+import io.halcyon.node.NodeConfig;
+import io.halcyon.node.placement.NodeCapacities;
 import io.halcyon.router.Router;
 import java.io.IOException;
 import java.time.Duration;
@@ -82,7 +86,13 @@ public final class NodeCommand implements Callable<Integer> {
     if (withRouter) {
       ServerProcess.logSettings(config, "router");
     }
-    Node node = Node.start(config.value().node());
+    NodeConfig settings = config.value().node();
+    Node node =
+        Node.start(
+            settings,
+            SystemClock.INSTANCE,
+            LinkFollower.socketsOfThisProcess(),
+            () -> NodeCapacities.ofProcess(settings.data()));
     Optional<Router> router =
         withRouter
             ? Optional.of(

@@ -1,8 +1,10 @@
 package io.halcyon.cli.server;
 
+import io.halcyon.chaos.cluster.LinkFollower;
 import io.halcyon.cli.output.Logs;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.core.config.Configured;
+import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.router.Router;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -53,7 +55,7 @@ public final class RouterCommand implements Callable<Integer> {
     ServerProcess.shortenDnsCache();
     ServerProcess.disableLeakDetection();
     ServerProcess.logSettings(config, "router");
-    Router router = Router.start(config.value().router()).startWarmUp();
+    Router router = Router.start(config.value().router(), SystemClock.INSTANCE, LinkFollower.socketsOfThisProcess()).startWarmUp();
     return ServerProcess.serve(
         new CompletableFuture<>(),
         BoundedShutdown.after(config.value().router().closeGrace(), router::close));

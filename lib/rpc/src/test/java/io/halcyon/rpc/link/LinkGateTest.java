@@ -1,4 +1,4 @@
-package io.halcyon.testkit;
+package io.halcyon.rpc.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,14 +14,14 @@ class LinkGateTest {
 
   private boolean sending = true;
   private boolean receiving = true;
-  private final LinkGate gate = new LinkGate(_ -> sending, _ -> receiving);
+  private final LinkGate gate = new LinkGate(peer -> new LinkState(sending, receiving, 0, 0));
   private final EmbeddedChannel channel = new EmbeddedChannel(gate);
 
   @Test
   void eachDirectionIsHeldSeparatelyAndReleasedInOrder() {
     assertThat(channel.connect(REMOTE).isSuccess()).isTrue();
     sending = false;
-    var _ = channel.writeAndFlush("out 1");
+    assertThat(channel.writeAndFlush("out 1").isDone()).isFalse();
     channel.writeInbound("in 1");
     assertThat(channel.outboundMessages()).isEmpty();
 

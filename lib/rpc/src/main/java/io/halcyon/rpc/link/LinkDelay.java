@@ -1,4 +1,4 @@
-package io.halcyon.testkit;
+package io.halcyon.rpc.link;
 
 import io.halcyon.core.hlc.SystemClock;
 import io.netty.channel.ChannelDuplexHandler;
@@ -9,7 +9,7 @@ import java.net.SocketAddress;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntToLongFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Delays the bytes of one outgoing connection, in both directions and without reordering them.
@@ -19,14 +19,19 @@ import org.jspecify.annotations.Nullable;
 final class LinkDelay extends ChannelDuplexHandler {
   private record Delivery(long dueNanos, Runnable action) {}
 
-  private final IntToLongFunction oneWayNanos;
+  private final Function<InetSocketAddress, LinkState> links;
+  private final Runnable onDelay;
   private final Queue<Delivery> sent = new ArrayDeque<>();
   private final Queue<Delivery> received = new ArrayDeque<>();
-  private int port;
+  private @Nullable InetSocketAddress peer;
 
-  /// @param oneWayNanos returns the current delay for a remote port
-  LinkDelay(IntToLongFunction oneWayNanos) {
-    this.oneWayNanos = oneWayNanos;
+  LinkDelay(Function<InetSocketAddress, LinkState> links, Runnable onDelay) {
+    this.links = links;
+    this.onDelay = onDelay;
+  }
+
+  private LinkState state() {
+    return peer == null ? LinkState.HEALTHY : links.apply(peer);
   }
 
   @Override
@@ -35,28 +40,28 @@ final class LinkDelay extends ChannelDuplexHandler {
       SocketAddress remote,
       @Nullable SocketAddress local,
       ChannelPromise promise) {
-    port = ((InetSocketAddress) remote).getPort();
+    peer = (InetSocketAddress) remote;
     ctx.connect(remote, local, promise);
   }
 
   @Override
   public void write(ChannelHandlerContext ctx, Object bytes, ChannelPromise promise) {
-    delay(ctx, sent, () -> ctx.write(bytes, promise));
+    delay(ctx, sent, state().sendNanos(), () -> ctx.write(bytes, promise));
   }
 
   @Override
   public void flush(ChannelHandlerContext ctx) {
-    delay(ctx, sent, ctx::flush);
+    delay(ctx, sent, state().sendNanos(), ctx::flush);
   }
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object bytes) {
-    delay(ctx, received, () -> ctx.fireChannelRead(bytes));
+    delay(ctx, received, state().receiveNanos(), () -> ctx.fireChannelRead(bytes));
   }
 
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) {
-    delay(ctx, received, ctx::fireChannelReadComplete);
+    delay(ctx, received, state().receiveNanos(), ctx::fireChannelReadComplete);
   }
 
   /// Passes everything on at once, so that writes fail and buffers are released.
@@ -73,12 +78,12 @@ final class LinkDelay extends ChannelDuplexHandler {
     }
   }
 
-  private void delay(ChannelHandlerContext ctx, Queue<Delivery> queue, Runnable action) {
-    long nanos = oneWayNanos.applyAsLong(port);
+  private void delay(ChannelHandlerContext ctx, Queue<Delivery> queue, long nanos, Runnable action) {
     if (queue.isEmpty() && (nanos == 0 || !ctx.channel().isActive())) {
       action.run();
       return;
     }
+    onDelay.run();
     queue.add(new Delivery(SystemClock.INSTANCE.monotonicNanos() + nanos, action));
     ctx.executor().schedule(() -> deliverDue(queue), nanos, TimeUnit.NANOSECONDS);
   }

@@ -1,4 +1,4 @@
-package io.halcyon.testkit;
+package io.halcyon.rpc.link;
 
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -12,7 +12,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntPredicate;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Buffers the bytes of one outgoing connection while its link is blocked. The handler sits next to
@@ -21,21 +21,22 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Confined to the connection's event loop, except for {@link #release}.
 @SuppressWarnings("FutureReturnValueIgnored") // outcomes are reported through the promises
-final class LinkGate extends ChannelDuplexHandler {
+public final class LinkGate extends ChannelDuplexHandler {
   private record Connect(
       SocketAddress remote, @Nullable SocketAddress local, ChannelPromise promise) {}
 
-  private final IntPredicate canSendTo;
-  private final IntPredicate canReceiveFrom;
+  private final Function<InetSocketAddress, LinkState> links;
   private final Queue<Object> received = new ArrayDeque<>();
   private volatile @Nullable ChannelHandlerContext context;
   private @Nullable Connect heldConnect;
-  private int port;
+  private @Nullable InetSocketAddress peer;
 
-  /// Both predicates take the remote port.
-  LinkGate(IntPredicate canSendTo, IntPredicate canReceiveFrom) {
-    this.canSendTo = canSendTo;
-    this.canReceiveFrom = canReceiveFrom;
+  public LinkGate(Function<InetSocketAddress, LinkState> links) {
+    this.links = links;
+  }
+
+  private LinkState state() {
+    return peer == null ? LinkState.HEALTHY : links.apply(peer);
   }
 
   @Override
@@ -45,13 +46,13 @@ final class LinkGate extends ChannelDuplexHandler {
       @Nullable SocketAddress local,
       ChannelPromise promise) {
     context = ctx;
-    port = ((InetSocketAddress) remote).getPort();
-    if (canSendTo.test(port)) {
+    peer = (InetSocketAddress) remote;
+    if (state().sends()) {
       ctx.connect(remote, local, promise);
       return;
     }
     heldConnect = new Connect(remote, local, promise);
-    ctx.channel().closeFuture().addListener(_ -> promise.tryFailure(new ClosedChannelException()));
+    ctx.channel().closeFuture().addListener(closed -> promise.tryFailure(new ClosedChannelException()));
     int timeoutMillis = ctx.channel().config().getConnectTimeoutMillis();
     ctx.executor().schedule(() -> timeOut(ctx), timeoutMillis, TimeUnit.MILLISECONDS);
   }
@@ -70,14 +71,14 @@ final class LinkGate extends ChannelDuplexHandler {
   /// writer.
   @Override
   public void flush(ChannelHandlerContext ctx) {
-    if (canSendTo.test(port)) {
+    if (state().sends()) {
       ctx.flush();
     }
   }
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object bytes) {
-    if (received.isEmpty() && canReceiveFrom.test(port)) {
+    if (received.isEmpty() && state().receives()) {
       ctx.fireChannelRead(bytes);
     } else {
       received.add(bytes);
@@ -105,7 +106,7 @@ final class LinkGate extends ChannelDuplexHandler {
   }
 
   private void passOn(ChannelHandlerContext ctx) {
-    if (canSendTo.test(port)) {
+    if (state().sends()) {
       Connect held = heldConnect;
       heldConnect = null;
       if (held != null && !held.promise().isDone()) {
@@ -114,7 +115,7 @@ final class LinkGate extends ChannelDuplexHandler {
         ctx.flush();
       }
     }
-    if (!received.isEmpty() && canReceiveFrom.test(port)) {
+    if (!received.isEmpty() && state().receives()) {
       for (Object bytes = received.poll(); bytes != null; bytes = received.poll()) {
         ctx.fireChannelRead(bytes);
       }
