@@ -78,7 +78,8 @@ final class LinkDelay extends ChannelDuplexHandler {
     }
   }
 
-  private void delay(ChannelHandlerContext ctx, Queue<Delivery> queue, long nanos, Runnable action) {
+  private void delay(
+      ChannelHandlerContext ctx, Queue<Delivery> queue, long nanos, Runnable action) {
     if (queue.isEmpty() && (nanos == 0 || !ctx.channel().isActive())) {
       action.run();
       return;

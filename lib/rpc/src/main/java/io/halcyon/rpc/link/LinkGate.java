@@ -52,7 +52,9 @@ public final class LinkGate extends ChannelDuplexHandler {
       return;
     }
     heldConnect = new Connect(remote, local, promise);
-    ctx.channel().closeFuture().addListener(closed -> promise.tryFailure(new ClosedChannelException()));
+    ctx.channel()
+        .closeFuture()
+        .addListener(closed -> promise.tryFailure(new ClosedChannelException()));
     int timeoutMillis = ctx.channel().config().getConnectTimeoutMillis();
     ctx.executor().schedule(() -> timeOut(ctx), timeoutMillis, TimeUnit.MILLISECONDS);
   }

@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.random.RandomGenerator;
 
 /// A memory-mapped file through which the test controls the agent in a server process.
 ///

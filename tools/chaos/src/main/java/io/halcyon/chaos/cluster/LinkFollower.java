@@ -119,6 +119,8 @@ public final class LinkFollower {
   }
 
   private static long nanos(LinkFaults.@Nullable Delay delay) {
-    return delay == null ? 0 : delay.least().toNanos() + Randomness.below(delay.jitter().toNanos() + 1);
+    return delay == null
+        ? 0
+        : delay.least().toNanos() + Randomness.below(delay.jitter().toNanos() + 1);
   }
 }

@@ -59,7 +59,8 @@ public final class Processes {
   public static boolean isPaused(ProcessHandle process) throws IOException {
     String pid = Long.toString(process.pid());
     if (!Files.isDirectory(Path.of("/proc/self"))) {
-      try (InputStream state = builder(List.of("ps", "-o", "stat=", "-p", pid)).start().getInputStream()) {
+      try (InputStream state =
+          builder(List.of("ps", "-o", "stat=", "-p", pid)).start().getInputStream()) {
         return new String(state.readAllBytes(), StandardCharsets.UTF_8).strip().startsWith("T");
       }
     }

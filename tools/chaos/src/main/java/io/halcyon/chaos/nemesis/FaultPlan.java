@@ -12,6 +12,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /// An endless sequence of faults, determined by a seed. In each round, every kind of fault occurs
@@ -113,18 +114,25 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
   private final List<ServerId> routers;
   private final List<NemesisKind> kinds;
   private final Duration slowdown;
+  private final Optional<Duration> length;
   private final List<NemesisKind> round = new ArrayList<>();
   private final List<Fault.Split.Victim> splitVictims = new ArrayList<>();
 
   public FaultPlan(long seed, List<ServerId> servers, Collection<NemesisKind> kinds) {
-    this(seed, servers, kinds, SLOWDOWN_LENGTH);
+    this(seed, servers, kinds, SLOWDOWN_LENGTH, Optional.empty());
   }
 
   /// @param kinds of the faults, at least one
   /// @param slowdown how long slow links and starvation last
+  /// @param length how long every fault lasts, in place of its own time. It changes no other choice
   /// @throws IllegalArgumentException if there are too few servers for one of them
   public FaultPlan(
-      long seed, List<ServerId> servers, Collection<NemesisKind> kinds, Duration slowdown) {
+      long seed,
+      List<ServerId> servers,
+      Collection<NemesisKind> kinds,
+      Duration slowdown,
+      Optional<Duration> length) {
+    this.length = length;
     this.slowdown = slowdown;
     this.random = Randomness.seeded(seed);
     this.outageRandom = Randomness.seeded(~seed);
@@ -177,7 +185,7 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
           case 1 -> new Fault.Kill(any(routers), down());
           default -> split();
         };
-    return new Fault.Spread(automatic, random.nextInt(Integer.MAX_VALUE), cut(), meanwhile);
+    return new Fault.Spread(automatic, random.nextInt(Integer.MAX_VALUE), lapse(), meanwhile);
   }
 
   private ServerId lostRouter() {
@@ -188,18 +196,20 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
     return switch (kind) {
       case KILL_NODE -> new Fault.Kill(any(nodes), down());
       case KILL_ROUTER -> new Fault.Kill(any(routers), down());
-      case KILL_LEADER -> new Fault.KillLeader(random.nextInt(Integer.MAX_VALUE), LEADER_DOWN);
+      case KILL_LEADER ->
+          new Fault.KillLeader(random.nextInt(Integer.MAX_VALUE), lasting(LEADER_DOWN));
       case KILL_FOLLOWER -> silence(Role.FOLLOWER, Means.KILL, pause());
       case KILL_MAJORITY ->
-          new Fault.KillSome(shuffled(nodes).subList(0, nodes.size() / 2 + 1), MAJORITY_DOWN);
+          new Fault.KillSome(
+              shuffled(nodes).subList(0, nodes.size() / 2 + 1), lasting(MAJORITY_DOWN));
       case KILL_ALL -> new Fault.KillAll(down());
       case WIPE -> new Fault.Wipe(any(nodes), down());
       case PAUSE_NODE -> new Fault.Pause(any(nodes), pause());
       case PAUSE_ROUTER -> new Fault.Pause(any(routers), pause());
-      case FREEZE_ROUTER -> new Fault.Pause(lostRouter(), ROUTER_LOST);
+      case FREEZE_ROUTER -> new Fault.Pause(lostRouter(), lasting(ROUTER_LOST));
       case PAUSE_FOLLOWER -> silence(Role.FOLLOWER, Means.PAUSE, pause());
       case PAUSE_SYSTEM_LEADER -> silence(Role.SYSTEM_LEADER, Means.PAUSE, pause());
-      case LATE_ENTRY -> new Fault.LateEntry(random.nextInt(Integer.MAX_VALUE), FORGOTTEN);
+      case LATE_ENTRY -> new Fault.LateEntry(random.nextInt(Integer.MAX_VALUE), lasting(FORGOTTEN));
       case RESTART -> new Fault.Restart(random.nextInt(4) == 0 ? any(routers) : any(nodes));
       case ROLL -> roll();
       case PAUSE_AND_KILL -> pauseAndKill();
@@ -220,32 +230,28 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
               Duration.ZERO,
               random.nextInt(-DRIFT_PERCENT_MAX, DRIFT_PERCENT_MAX + 1),
               cut());
-      case CLOCK_STROBE ->
-          new Fault.Strobe(
-              any(nodes),
-              wrong(STROBE_MILLIS_MAX),
-              random.nextInt(STROBES_MIN, STROBES_MAX),
-              Duration.ofMillis(random.nextInt(STROBE_PERIOD_MILLIS_MIN, FLAP_MILLIS_MIN)));
+      case CLOCK_STROBE -> strobe();
       case SLOW_DISK ->
           new Fault.SlowDisk(
               any(nodes),
               Duration.ofMillis(random.nextInt(SLOW_MILLIS_MIN, SLOW_MILLIS_MAX)),
               cut());
-      case STALL -> new Fault.SlowDisk(any(nodes), STALL_LENGTH, STALL_LENGTH);
-      case LIMP -> new Fault.SlowDisk(any(nodes), LIMP_EACH, LIMP_LENGTH);
+      case STALL -> new Fault.SlowDisk(any(nodes), lasting(STALL_LENGTH), lasting(STALL_LENGTH));
+      case LIMP -> new Fault.SlowDisk(any(nodes), LIMP_EACH, lasting(LIMP_LENGTH));
       case FULL_DISK ->
           new Fault.FullDisk(
-              any(nodes), Duration.ofMillis(random.nextInt(FULL_MILLIS_MIN, FULL_MILLIS_MAX)));
+              any(nodes),
+              lasting(Duration.ofMillis(random.nextInt(FULL_MILLIS_MIN, FULL_MILLIS_MAX))));
       case MEMORY -> new Fault.Memory(any(nodes), 1 << random.nextInt(HEAP_DOUBLINGS_MAX), cut());
       case DAMAGE -> new Fault.Damage(any(nodes), random.nextLong(Long.MAX_VALUE));
-      case OLDER_DISK -> new Fault.OlderDisk(any(nodes), cut());
+      case OLDER_DISK -> new Fault.OlderDisk(any(nodes), lapse());
       case READ_ERROR -> new Fault.ReadError(random.nextInt(Integer.MAX_VALUE));
       case LOG_READ_ERROR -> new Fault.LogReadError(any(nodes), random.nextInt(Integer.MAX_VALUE));
       case TORN_TAIL -> new Fault.TornTail(nodes, random.nextLong());
       case DRAIN -> new Fault.DrainedRestart(any(nodes));
       case TRANSFER -> new Fault.Transfer(any(nodes));
       case BACKUP -> new Fault.Backup();
-      case RESHARD -> new Fault.Reshard(any(nodes), cut(), down());
+      case RESHARD -> new Fault.Reshard(any(nodes), lapse(), down());
       case ERASE ->
           new Fault.Erase(
               any(nodes),
@@ -253,7 +259,8 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
               down());
       case SPLIT -> split();
       case SPREAD, AUTO_SPREAD -> spread(kind == NemesisKind.AUTO_SPREAD);
-      case REPLICATION -> new Fault.Replication(random.nextBoolean(), any(nodes), down(), down());
+      case REPLICATION ->
+          new Fault.Replication(random.nextBoolean(), any(nodes), shortLapse(), down());
       case ISOLATE -> new Fault.Cut(isolated(any(nodes)), cut());
       case MAJORITY -> new Fault.Cut(majority(), cut());
       case SHATTER ->
@@ -264,17 +271,15 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
       case ISOLATE_LEADER -> new Fault.CutLeader(random.nextInt(Integer.MAX_VALUE), cut());
       case ISOLATE_FOLLOWER -> silence(Role.FOLLOWER, Means.ISOLATE, cut());
       case ISOLATE_SYSTEM_LEADER -> silence(Role.SYSTEM_LEADER, Means.ISOLATE, cut());
-      case CUT_AHEAD -> new Fault.CutAhead(Duration.ofMillis(SKEW_MILLIS_MAX), AHEAD_LENGTH);
+      case CUT_AHEAD ->
+          new Fault.CutAhead(Duration.ofMillis(SKEW_MILLIS_MAX), lasting(AHEAD_LENGTH));
       case CUT_ROUTER -> new Fault.Cut(cutRouter(), cut());
-      case ISOLATE_ROUTER -> new Fault.Cut(isolated(lostRouter()), ROUTER_LOST);
-      case FLAP ->
-          new Fault.Flap(
-              isolated(any(nodes)),
-              random.nextInt(2, FLAPS_MAX),
-              Duration.ofMillis(random.nextInt(FLAP_MILLIS_MIN, FLAP_MILLIS_MAX)));
+      case ISOLATE_ROUTER -> new Fault.Cut(isolated(lostRouter()), lasting(ROUTER_LOST));
+      case FLAP -> flap();
       case LOSS -> loss();
       case DELAY -> delay();
-      case LAG -> new Fault.Delay(List.of(any(nodes)), LIMP_EACH, Duration.ZERO, LIMP_LENGTH);
+      case LAG ->
+          new Fault.Delay(List.of(any(nodes)), LIMP_EACH, Duration.ZERO, lasting(LIMP_LENGTH));
       case SLOW_LINKS -> slowLinks(all, roundTrip().dividedBy(2));
       case SLOW_ROUTER -> slowLinks(List.of(any(routers)), roundTrip());
       case STARVE_NODE -> starve(any(nodes));
@@ -330,6 +335,21 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
     return Partition.between("cut " + router + " from " + some, List.of(router), some);
   }
 
+  private Fault strobe() {
+    ServerId node = any(nodes);
+    Duration ahead = wrong(STROBE_MILLIS_MAX);
+    int times = random.nextInt(STROBES_MIN, STROBES_MAX);
+    Duration period = Duration.ofMillis(random.nextInt(STROBE_PERIOD_MILLIS_MIN, FLAP_MILLIS_MIN));
+    return new Fault.Strobe(node, ahead, repeats(times, period), period);
+  }
+
+  private Fault flap() {
+    Partition partition = isolated(any(nodes));
+    int times = random.nextInt(2, FLAPS_MAX);
+    Duration period = Duration.ofMillis(random.nextInt(FLAP_MILLIS_MIN, FLAP_MILLIS_MAX));
+    return new Fault.Flap(partition, repeats(times, period), period);
+  }
+
   private Fault loss() {
     int percent = random.nextInt(LOSS_PERCENT_MIN, LOSS_PERCENT_MAX);
     List<ServerId> who = random.nextBoolean() ? all : List.of(any(nodes));
@@ -355,18 +375,19 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
   /// A quarter of the delay is jitter.
   private Fault slowLinks(List<ServerId> servers, Duration most) {
     Duration jitter = most.dividedBy(4);
-    return new Fault.SlowLinks(servers, most.minus(jitter), jitter, slowdown);
+    return new Fault.SlowLinks(servers, most.minus(jitter), jitter, lasting(slowdown));
   }
 
   private Fault starve(ServerId server) {
-    return new Fault.Starve(server, random.nextInt(RUN_PERCENT_MIN, RUN_PERCENT_MAX + 1), slowdown);
+    return new Fault.Starve(
+        server, random.nextInt(RUN_PERCENT_MIN, RUN_PERCENT_MAX + 1), lasting(slowdown));
   }
 
   /// One node at a time is down, but the previous one may still be starting. With two of three
   /// nodes out, the cluster briefly cannot write, but must lose no data.
   private Fault roll() {
     List<ServerId> order = shuffled(nodes);
-    return new Fault.Roll(order, Duration.ofMillis(random.nextInt(DOWN_MILLIS_MAX / 2)));
+    return new Fault.Roll(order, lasting(Duration.ofMillis(random.nextInt(DOWN_MILLIS_MAX / 2))));
   }
 
   private Fault pauseAndKill() {
@@ -388,14 +409,31 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
   }
 
   private Duration down() {
-    return Duration.ofMillis(random.nextInt(DOWN_MILLIS_MAX));
+    return lasting(shortLapse());
   }
 
   private Duration pause() {
-    return Duration.ofMillis(random.nextInt(PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX));
+    return lasting(Duration.ofMillis(random.nextInt(PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX)));
   }
 
   private Duration cut() {
+    return lasting(lapse());
+  }
+
+  private Duration shortLapse() {
+    return Duration.ofMillis(random.nextInt(DOWN_MILLIS_MAX));
+  }
+
+  private Duration lapse() {
     return Duration.ofMillis(random.nextInt(CUT_MILLIS_MIN, CUT_MILLIS_MAX));
+  }
+
+  private Duration lasting(Duration usual) {
+    return length.orElse(usual);
+  }
+
+  /// Returns how many periods a repeated fault has.
+  private int repeats(int usual, Duration period) {
+    return length.map(all -> Math.clamp(all.dividedBy(period), 1, Integer.MAX_VALUE)).orElse(usual);
   }
 }

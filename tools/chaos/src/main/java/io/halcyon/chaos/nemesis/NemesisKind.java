@@ -109,6 +109,20 @@ public enum NemesisKind {
   ISOLATE_ROUTER("isolate-router", "outage", 1, "a router reaches no other server for a minute"),
   FREEZE_ROUTER("freeze-router", "outage", 1, "SIGSTOP of a router for a minute, then SIGCONT");
 
+  /// The faults that production sees most, and that an application must therefore survive. One
+  /// round of them takes less than two minutes.
+  public static final List<NemesisKind> EVERYDAY =
+      List.of(
+          KILL_LEADER,
+          KILL_ROUTER,
+          PAUSE_NODE,
+          PAUSE_ROUTER,
+          RESTART,
+          ISOLATE_LEADER,
+          MAJORITY,
+          SHATTER,
+          DELAY);
+
   private final String title;
   private final String family;
   private final int nodesMin;

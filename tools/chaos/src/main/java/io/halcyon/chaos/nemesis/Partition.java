@@ -34,7 +34,7 @@ public record Partition(String name, Set<Link> cut) {
     all.stream()
         .filter(other -> !other.equals(server))
         .forEach(other -> cut.add(new Link(other, server)));
-    return new Partition(server + " hears nobody", cut);
+    return new Partition("block all traffic to " + server, cut);
   }
 
   /// Cuts all links from a server.
@@ -43,7 +43,7 @@ public record Partition(String name, Set<Link> cut) {
     all.stream()
         .filter(other -> !other.equals(server))
         .forEach(other -> cut.add(new Link(server, other)));
-    return new Partition("nobody hears " + server, cut);
+    return new Partition("block all traffic from " + server, cut);
   }
 
   /// Splits nodes into two halves that share only the node in the middle.

@@ -1,5 +1,8 @@
 package io.halcyon.chaos.run;
 
+import io.halcyon.chaos.application.ApplicationRun;
+import io.halcyon.chaos.application.ClusterEnvironment;
+import io.halcyon.chaos.application.CommandResult;
 import io.halcyon.chaos.cluster.ClusterDriver;
 import io.halcyon.chaos.cluster.Topology;
 import io.halcyon.chaos.cluster.rpc.AdminClient;
@@ -48,6 +51,7 @@ final class Chaos implements FaultInjector {
   private final ChaosSpec spec;
   private final ClusterDriver cluster;
   private final AdminClient admin;
+  private final ClusterEnvironment environment;
   private final FaultPlan plan;
   private final Nemesis nemesis;
   private final Optional<ProgressMonitor> monitor;
@@ -59,32 +63,46 @@ final class Chaos implements FaultInjector {
   private final List<Outage> outages = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
   private List<Sample> samples = List.of();
+  private List<CommandResult> commands = List.of();
   private Optional<String> growth = Optional.empty();
   private final List<String> effects = new ArrayList<>();
   private Optional<ProgressReport> progress = Optional.empty();
 
   /// @param monitor empty if progress is not checked
   Chaos(
-      ChaosSpec spec, ClusterDriver cluster, AdminClient admin, Optional<ProgressMonitor> monitor) {
+      ChaosSpec spec,
+      ClusterDriver cluster,
+      AdminClient admin,
+      Optional<ProgressMonitor> monitor,
+      ClusterEnvironment environment) {
+    this.environment = environment;
     this.monitor = monitor;
     this.admin = admin;
     this.spec = spec;
     this.cluster = cluster;
     this.nemesis = new Nemesis(cluster, spec.recoveryTimeout());
     this.plan =
-        new FaultPlan(spec.traffic().seed(), cluster.servers(), spec.kinds(), spec.slowdown());
+        new FaultPlan(
+            spec.traffic().seed(),
+            cluster.servers(),
+            spec.kinds(),
+            spec.slowdown(),
+            spec.faultDuration());
     this.timing = Randomness.seeded(~spec.traffic().seed());
   }
 
   @Override
   public boolean endsRun() {
-    return spec.rounds() > 0 || spec.grows() || !problems.isEmpty();
+    return spec.rounds() > 0
+        || spec.grows()
+        || !problems.isEmpty()
+        || !spec.application().isEmpty();
   }
 
   /// Throughput must return under load: a retry storm may end when the clients do.
   @Override
   public boolean prolongsRun() {
-    return monitor.isPresent();
+    return monitor.isPresent() || spec.workloads().isEmpty() || !spec.application().isEmpty();
   }
 
   @Override
@@ -94,9 +112,7 @@ final class Chaos implements FaultInjector {
         if (spec.grows()) {
           grow(probe, stop, faults);
         } else {
-          disturb(probe, stop, faults);
-          progress = monitor.map(each -> each.finish(faults));
-          progress.ifPresent(report -> problems.addAll(report.problems()));
+          test(probe, stop, faults);
         }
       } finally {
         samples = probe.samples();
@@ -104,26 +120,53 @@ final class Chaos implements FaultInjector {
     }
   }
 
-  private void disturb(Probe probe, Stop stop, FaultLog faults) throws InterruptedException {
-    long length = spec.traffic().length().toNanos();
-    // The run's clock includes the setup of the workloads.
-    long end = faults.nowNanos() + length - Math.min(length / 10, CALM_END_NANOS_MAX);
-    int most = spec.rounds() == 0 ? Integer.MAX_VALUE : spec.rounds() * plan.roundLength();
-    boolean available = available(probe, faults.nowNanos(), "at the start", faults);
-    if (available) {
-      monitor.ifPresent(each -> each.start(faults));
+  private void test(Probe probe, Stop stop, FaultLog faults) throws InterruptedException {
+    try (var application = new ApplicationRun(spec.application(), environment, faults)) {
+      if (available(probe, faults.nowNanos(), "at the start", faults) && application.begin()) {
+        boolean recovered = disturb(probe, application, stop, faults);
+        progress = monitor.map(each -> each.finish(faults));
+        progress.ifPresent(report -> problems.addAll(report.problems()));
+        application.stop(spec.recoveryTimeout());
+        if (recovered) {
+          application.check();
+        }
+      }
+      commands = application.results();
     }
-    for (int i = 0; available && i < most && plan.hasNext(); i++) {
+  }
+
+  /// Injects faults until the time is over or the user's program exits.
+  ///
+  /// @return whether the cluster has recovered from all of them
+  private boolean disturb(Probe probe, ApplicationRun application, Stop stop, FaultLog faults)
+      throws InterruptedException {
+    long length = spec.traffic().length().toNanos();
+    long calmEnd = Math.min(length / 10, CALM_END_NANOS_MAX);
+    // The run's clock includes the setup of the workloads.
+    long end = faults.nowNanos() + length - calmEnd;
+    int most = spec.rounds() == 0 ? Integer.MAX_VALUE : spec.rounds() * plan.roundLength();
+    monitor.ifPresent(each -> each.start(faults));
+    for (int i = 0; i < most && plan.hasNext(); i++) {
       // A fixed pause, not a wait for a condition: the next fault should hit a settled cluster
       // under load.
-      if (stop.await(spec.calm()) || (spec.rounds() == 0 && faults.nowNanos() >= end)) {
+      if (stop.await(spec.calm())
+          || application.awaitExit(Duration.ZERO)
+          || (spec.rounds() == 0 && faults.nowNanos() >= end)) {
         break;
       }
-      available = one(probe, faults);
+      if (!one(probe, faults)) {
+        return false;
+      }
     }
-    if (available && monitor.isPresent() && ready("after the last fault", faults)) {
-      throughputReturns("the last fault", faults);
+    if (!prolongsRun()) {
+      return true;
     }
+    if (!ready("after the last fault", faults) || !throughputReturns("the last fault", faults)) {
+      return false;
+    }
+    long rest = spec.rounds() == 0 ? Math.max(0, end - faults.nowNanos()) : 0;
+    var _ = application.awaitExit(Duration.ofNanos(rest + calmEnd));
+    return true;
   }
 
   /// Adds nodes, and then shards until there is one for each node. The cluster must spread them.
@@ -197,7 +240,7 @@ final class Chaos implements FaultInjector {
       number = faults.begin(name);
       effect = nemesis.inflict(fault);
     } catch (IllegalStateException e) {
-      problems.add(fault.describe() + " did not come to its end: " + e.getMessage());
+      problems.add(fault.describe() + " could not be completed: " + e.getMessage());
       cluster.dumpThreads();
       return false;
     }
@@ -310,6 +353,10 @@ final class Chaos implements FaultInjector {
 
   Optional<ProgressReport> progress() {
     return progress;
+  }
+
+  List<CommandResult> commands() {
+    return commands;
   }
 
   List<Outage> outages() {

@@ -1,5 +1,6 @@
 package io.halcyon.chaos.run;
 
+import io.halcyon.chaos.application.CommandResult;
 import io.halcyon.chaos.nemesis.NemesisKind;
 import io.halcyon.chaos.nemesis.SplitKills;
 import io.halcyon.chaos.probe.Outage;
@@ -31,6 +32,7 @@ import java.util.stream.Collectors;
 /// @param bootstrapKills a description of each kill while the cluster was bootstrapped
 /// @param effects a description of each fault that measures its effect
 /// @param progress empty if it was not checked; its failures are also listed in `problems`
+/// @param commands the user's commands that ran
 /// @param problems failures that no checker detects: a cluster that did not recover, an unexpected
 ///   process exit, or an error in a log
 public record ChaosReport(
@@ -43,18 +45,56 @@ public record ChaosReport(
     List<String> bootstrapKills,
     List<String> effects,
     Optional<ProgressReport> progress,
+    List<CommandResult> commands,
     List<String> problems) {
   public ChaosReport {
     outages = List.copyOf(outages);
     samples = List.copyOf(samples);
     bootstrapKills = List.copyOf(bootstrapKills);
     effects = List.copyOf(effects);
+    commands = List.copyOf(commands);
     problems = List.copyOf(problems);
   }
 
   /// Returns the overall verdict. Any problem counts as an anomaly.
   public Decision decision() {
-    return problems.isEmpty() ? verification.decision() : Decision.ANOMALIES;
+    if (!problems.isEmpty()) {
+      return Decision.ANOMALIES;
+    }
+    Decision builtIn = hasWorkloads() ? verification.decision() : Decision.VALID;
+    return commands.stream()
+        .map(CommandResult::decision)
+        .reduce(builtIn.and(isUntested() ? Decision.UNKNOWN : Decision.VALID), Decision::and);
+  }
+
+  public boolean hasWorkloads() {
+    return !verification.workloads().isEmpty();
+  }
+
+  private boolean isUntested() {
+    return !hasWorkloads() && outages.isEmpty();
+  }
+
+  /// Returns the verdict in a sentence, with its first reason.
+  public String conclusion() {
+    if (!problems.isEmpty()) {
+      return "the cluster had a problem: " + problems.getFirst();
+    }
+    Decision overall = decision();
+    if (overall == Decision.VALID) {
+      String count = outages.size() == 1 ? "1 fault" : outages.size() + " faults";
+      return "the cluster recovered from " + count + ", and every check passed";
+    }
+    if (hasWorkloads() && verification.decision() == overall) {
+      return overall == Decision.ANOMALIES
+          ? "a built-in workload saw a guarantee violated"
+          : "a built-in workload could not be checked";
+    }
+    return commands.stream()
+        .filter(command -> command.decision() == overall)
+        .map(CommandResult::describe)
+        .findFirst()
+        .orElse("the run ended before its first fault");
   }
 
   /// Returns the report's facts about growth and splits, by name.
@@ -86,7 +126,7 @@ public record ChaosReport(
   ///   not recover after some fault
   /// @param reads the same for reads
   /// @param throughputPercent the workloads' throughput during these faults, relative to the time
-  ///   without faults
+  ///   without faults; -1 without workloads
   /// @param failures of the probe's calls, by kind
   public record OfKind(
       String kind,
@@ -128,7 +168,7 @@ public record ChaosReport(
           show(reads),
           show(Optional.of(longestWriteGap)),
           show(Optional.of(longestReadGap)),
-          throughputPercent + " %",
+          throughputPercent < 0 ? "-" : throughputPercent + " %",
           words(failures));
     }
   }
@@ -143,7 +183,7 @@ public record ChaosReport(
           "write gap",
           "read gap",
           "throughput",
-          "failures of the probe");
+          "failed probe calls");
 
   /// Returns the worst outage figures of each kind of fault, in order of first occurrence.
   public List<OfKind> byKind() {
@@ -166,6 +206,9 @@ public record ChaosReport(
   }
 
   private long percent(Throughput throughput, List<Outage> some) {
+    if (!hasWorkloads()) {
+      return -1;
+    }
     return throughput.percent(
         some.stream().map(Outage::fault).toList(), outages.stream().map(Outage::fault).toList());
   }
@@ -178,26 +221,44 @@ public record ChaosReport(
 
   /// Adds the chaos-specific sections to the workloads' report.
   public void addTo(HtmlReport page) {
+    RunTimeline timeline = new RunTimeline(verification.faults(), samples, commands);
+    page.title("Halcyon chaos run").conclusion(conclusion()).activity(timeline.activity());
     if (!problems.isEmpty()) {
-      page.problem("Problems", problems.size() + " that no checker finds", problems);
+      page.problem(
+          "Cluster", "Halcyon or this machine misbehaved; see the servers' logs", problems);
     }
+    if (isUntested()) {
+      page.undecided("Faults", "none was injected", List.of());
+    }
+    for (CommandResult each : commands) {
+      page.command(
+          "Your " + each.phase().option() + " command",
+          each.decision().word(),
+          each.ending(),
+          each.command(),
+          each.output().lastLines());
+    }
+    page.events(
+        "Timeline",
+        "Rows during a fault are shaded. A probe writes and reads every shard through every router four times a second; a stall means that some of its calls had no success for a second or more.",
+        timeline.events());
     if (replicas.equal()) {
       page.remark(
           "Replicas",
           replicas.summary(),
-          List.of("Hashed at one log index of each shard, after the last fault."));
+          List.of("After the last fault, the copies of each shard held the same data."));
     }
     progress.ifPresent(report -> report.addTo(page));
     if (!bootstrapKills.isEmpty()) {
-      page.remark("Bootstrap", "the cluster came up after these kills", bootstrapKills);
+      page.remark("Bootstrap", "the cluster formed despite these kills", bootstrapKills);
     }
     if (!effects.isEmpty()) {
       page.remark("Effects", "as measured during the faults", effects);
     }
     page.table(
         "Availability",
-        "a probe puts and gets keys on all shards by all routers; the worst of each kind of fault",
-        new Latencies(List.of(lane("put", true), lane("get", false))),
+        "The probe's latency, and the worst figures of each kind of fault. \"After heal\" is the time from a fault's end until every call succeeded again. A gap is the longest time without a success on one key.",
+        new Latencies(List.of(lane("writes", true), lane("reads", false))),
         COLUMNS,
         byKind().stream().map(OfKind::cells).toList());
     Throughput throughput = Throughput.of(verification.workloads());
@@ -214,10 +275,10 @@ public record ChaosReport(
     }
     List<String> columns = new ArrayList<>(List.of("at", "fault"));
     columns.addAll(COLUMNS.subList(2, COLUMNS.size()));
-    page.table("Faults", outages.size() + " faults, each with what it cost", columns, rows);
+    page.table("Cost of each fault", "The same figures for each fault.", columns, rows);
     page.table(
         "Affected and unaffected shards",
-        "a fault affects the shards whose leader or quorum it hits; the longest stall of each group",
+        "A fault affects the shards whose leader or quorum it hits. The others should hardly stall.",
         StallTable.COLUMNS,
         stalls().rows());
   }

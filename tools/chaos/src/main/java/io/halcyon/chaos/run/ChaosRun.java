@@ -1,5 +1,6 @@
 package io.halcyon.chaos.run;
 
+import io.halcyon.chaos.application.ClusterEnvironment;
 import io.halcyon.chaos.cluster.ClusterDriver;
 import io.halcyon.chaos.cluster.LoadBalancer;
 import io.halcyon.chaos.cluster.ServerId;
@@ -68,9 +69,13 @@ public final class ChaosRun {
       if (monitor != null) {
         monitor.setUp();
       }
-      Chaos chaos = new Chaos(spec, cluster, admin, Optional.ofNullable(monitor));
+      Chaos chaos;
       Verification verification;
-      try (LoadBalancer balancer = loadBalancer();
+      try (LoadBalancer balancer =
+              loadBalancer(
+                  spec.workloads().contains(WorkloadKind.STREAMS), cluster.routerAddresses());
+          LoadBalancer postgres =
+              loadBalancer(!spec.application().isEmpty(), cluster.routerPostgresAddresses());
           ClientDatabase database =
               new ClientDatabase(
                   Endpoints.plain(cluster.routerAddresses()),
@@ -79,6 +84,8 @@ public final class ChaosRun {
                   spec.layout(),
                   connectionString(cluster),
                   balancer == null ? null : Endpoints.plain(List.of(balancer.address())))) {
+        chaos =
+            new Chaos(spec, cluster, admin, Optional.ofNullable(monitor), environment(postgres));
         verification =
             new Runner(spec.traffic(), database, SystemClock.INSTANCE, watcher)
                 .run(spec.workloads(), chaos, checker);
@@ -101,19 +108,30 @@ public final class ChaosRun {
           bootstrapKills,
           chaos.effects(),
           chaos.progress(),
+          chaos.commands(),
           problems);
     }
   }
 
-  /// Returns one address in front of the routers; null if no workload uses it.
-  private @Nullable LoadBalancer loadBalancer() {
-    if (!spec.workloads().contains(WorkloadKind.STREAMS)) {
+  private ClusterEnvironment environment(@Nullable LoadBalancer postgres) {
+    List<String> each = cluster.routerPostgresAddresses();
+    return new ClusterEnvironment(
+        cluster.routerAddresses(),
+        postgres == null ? each.getFirst() : postgres.address(),
+        each,
+        cluster.directory(),
+        spec.traffic().seed());
+  }
+
+  /// Returns one address in front of a port of each router; null unless it is needed.
+  private @Nullable LoadBalancer loadBalancer(boolean needed, List<String> addresses) {
+    if (!needed) {
       return null;
     }
     List<LoadBalancer.Target> routers = new ArrayList<>();
-    for (int i = 0; i < cluster.routerAddresses().size(); i++) {
+    for (int i = 0; i < addresses.size(); i++) {
       HttpProbe probe = new HttpProbe(cluster.routerHttpAddresses().get(i), READINESS_TIMEOUT);
-      routers.add(new LoadBalancer.Target(cluster.routerAddresses().get(i), () -> isReady(probe)));
+      routers.add(new LoadBalancer.Target(addresses.get(i), () -> isReady(probe)));
     }
     return new LoadBalancer(routers, Randomness.seeded(spec.traffic().seed()));
   }

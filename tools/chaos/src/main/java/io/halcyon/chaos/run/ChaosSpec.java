@@ -1,5 +1,6 @@
 package io.halcyon.chaos.run;
 
+import io.halcyon.chaos.application.Application;
 import io.halcyon.chaos.cluster.ServerId;
 import io.halcyon.chaos.nemesis.FaultPlan;
 import io.halcyon.chaos.nemesis.NemesisKind;
@@ -9,11 +10,12 @@ import io.halcyon.verify.run.RunSpec;
 import io.halcyon.verify.workload.WorkloadKind;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /// The parameters of a chaos run.
 ///
 /// @param traffic the workloads' parameters; its seed also seeds the faults
-/// @param workloads at least one
+/// @param workloads the built-in ones; there may be none
 /// @param kinds the kinds of faults, at least one
 /// @param rounds the number of faults of each kind after which the run ends; 0: when its time is
 ///   over
@@ -26,6 +28,7 @@ import java.util.List;
 ///   kills during automatic splits, and the run ends when the cluster has spread over all nodes
 /// @param checksProgress whether uncontended sessions run, for the progress and recovery checks
 /// @param placement of the workloads' tables
+/// @param faultDuration how long each fault lasts; empty for each kind's own times
 public record ChaosSpec(
     RunSpec traffic,
     List<WorkloadKind> workloads,
@@ -37,7 +40,9 @@ public record ChaosSpec(
     Duration calm,
     List<ServerId> addedNodes,
     boolean checksProgress,
-    Placement placement) {
+    Placement placement,
+    Optional<Duration> faultDuration,
+    Application application) {
   private static final Duration WINDOW_MIN = Duration.ofSeconds(1);
   private static final Duration WINDOW_MAX = Duration.ofSeconds(10);
 
@@ -67,7 +72,9 @@ public record ChaosSpec(
         calm,
         List.of(),
         false,
-        Placement.MIXED);
+        Placement.MIXED,
+        Optional.empty(),
+        Application.NONE);
   }
 
   public ChaosSpec withAddedNodes(List<ServerId> nodes) {
@@ -82,7 +89,9 @@ public record ChaosSpec(
         calm,
         nodes,
         checksProgress,
-        placement);
+        placement,
+        faultDuration,
+        application);
   }
 
   public ChaosSpec withProgressChecks(boolean wanted) {
@@ -97,7 +106,9 @@ public record ChaosSpec(
         calm,
         addedNodes,
         wanted,
-        placement);
+        placement,
+        faultDuration,
+        application);
   }
 
   public ChaosSpec withPlacement(Placement wanted) {
@@ -112,6 +123,42 @@ public record ChaosSpec(
         calm,
         addedNodes,
         checksProgress,
+        wanted,
+        faultDuration,
+        application);
+  }
+
+  public ChaosSpec withFaultDuration(Optional<Duration> wanted) {
+    return new ChaosSpec(
+        traffic,
+        workloads,
+        kinds,
+        rounds,
+        timeout,
+        startTimeout,
+        recoveryTimeout,
+        calm,
+        addedNodes,
+        checksProgress,
+        placement,
+        wanted,
+        application);
+  }
+
+  public ChaosSpec withApplication(Application wanted) {
+    return new ChaosSpec(
+        traffic,
+        workloads,
+        kinds,
+        rounds,
+        timeout,
+        startTimeout,
+        recoveryTimeout,
+        calm,
+        addedNodes,
+        checksProgress,
+        placement,
+        faultDuration,
         wanted);
   }
 

@@ -8,12 +8,20 @@ public record Activity(List<Lane> lanes) {
     lanes = List.copyOf(lanes);
   }
 
+  /// A time in which operations waited or failed.
+  public record Stall(long fromNanos, long toNanos) {}
+
   /// One kind of traffic.
   ///
   /// @param counts one for each second, from second 0 on
-  public record Lane(String name, List<Count> counts) {
+  public record Lane(String name, List<Count> counts, List<Stall> stalls) {
     public Lane {
       counts = List.copyOf(counts);
+      stalls = List.copyOf(stalls);
+    }
+
+    public Lane(String name, List<Count> counts) {
+      this(name, counts, List.of());
     }
   }
 

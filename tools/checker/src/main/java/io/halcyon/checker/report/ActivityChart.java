@@ -91,6 +91,9 @@ final class ActivityChart {
               kind,
               kind.equals("aborted") ? "failed" : kind));
     }
+    if (activity.lanes().stream().anyMatch(lane -> !lane.stalls().isEmpty())) {
+      out.raw("<span class=\"key\" style=\"background:var(--culprit)\"></span>stall");
+    }
     out.raw(
         "<span class=\"key\" style=\"background:var(--fault)\"></span>fault, until healed</p>\n");
   }
@@ -159,6 +162,23 @@ final class ActivityChart {
             x(seconds)));
     for (int second = 0; second < lane.counts().size(); second++) {
       second(out, lane.counts().get(second), second, most, base);
+    }
+    double labelEnd = 0;
+    for (Activity.Stall stall : lane.stalls()) {
+      double from = x(stall.fromNanos() / 1e9);
+      rect(out, "culprit", from, y + 1, Math.max(1, x(stall.toNanos() / 1e9) - from), MARK);
+      if (from >= labelEnd) {
+        String label =
+            String.format(Locale.ROOT, "%.1f s", (stall.toNanos() - stall.fromNanos()) / 1e9);
+        labelEnd = from + (label.length() + 1) * CHARACTER;
+        out.raw(
+            String.format(
+                Locale.ROOT,
+                "<text class=\"small halo culprit\" x=\"%.1f\" y=\"%.1f\">%s</text>%n",
+                from,
+                y + 16,
+                label));
+      }
     }
   }
 

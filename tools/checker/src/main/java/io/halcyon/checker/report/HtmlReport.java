@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The methods return the report itself, for chaining. Not thread-safe.
 public final class HtmlReport {
-  private final String title;
+  private String title;
+  private @Nullable String conclusion;
   private final Map<String, String> facts = new LinkedHashMap<>();
   private final List<Fault> faults = new ArrayList<>();
   private final List<Section> sections = new ArrayList<>();
@@ -27,6 +28,18 @@ public final class HtmlReport {
 
   public HtmlReport(String title) {
     this.title = title;
+  }
+
+  /// Replaces the title.
+  public HtmlReport title(String text) {
+    title = text;
+    return this;
+  }
+
+  /// Replaces the sentence beside the overall verdict.
+  public HtmlReport conclusion(String text) {
+    conclusion = text;
+    return this;
   }
 
   /// Adds a fact about the run, such as its seed, version or length.
@@ -57,9 +70,11 @@ public final class HtmlReport {
     return this;
   }
 
-  /// Adds a chart of the operations per second, with the faults.
+  /// Adds lanes to the chart of the operations per second, which also shows the faults.
   public HtmlReport activity(Activity shown) {
-    activity = shown;
+    List<Activity.Lane> lanes = new ArrayList<>(activity == null ? List.of() : activity.lanes());
+    lanes.addAll(shown.lanes());
+    activity = new Activity(lanes);
     return this;
   }
 
@@ -100,6 +115,21 @@ public final class HtmlReport {
     return this;
   }
 
+  /// Adds an informational section that lists events by time.
+  public HtmlReport events(String name, String headline, List<Event> events) {
+    sections.add(new EventSection(name, headline, events));
+    return this;
+  }
+
+  /// Adds a section about a command, with its last lines of output.
+  ///
+  /// @param verdict `valid`, `anomalies` or `unknown`
+  public HtmlReport command(
+      String name, String verdict, String headline, String command, List<String> output) {
+    sections.add(new CommandSection(name, state(verdict), headline, command, output));
+    return this;
+  }
+
   /// Adds a section about a failure that no checker detects.
   public HtmlReport problem(String name, String headline, List<String> lines) {
     sections.add(new TextSection(name, Section.State.VIOLATED, headline, lines));
@@ -125,15 +155,23 @@ public final class HtmlReport {
     out.raw("<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n");
     out.element("title", title).raw("<style>\n" + Style.SHEET + "</style>\n</head>\n<body>\n");
     out.element("h1", title);
-    badge(out, overall(), conclusion());
+    badge(out, overall(), conclusion == null ? usualConclusion() : conclusion);
     table(out);
     overview(out);
     for (Section section : sections) {
       out.element("h2", section.name());
-      badge(out, section.state(), section.headline());
+      if (section.isCheck()) {
+        badge(out, section.state(), section.headline());
+      } else {
+        out.raw("<p class=\"soft\">").text(section.headline()).raw("</p>\n");
+      }
       section.write(out, faults);
     }
-    legend(out);
+    if (sections.stream()
+        .anyMatch(
+            each -> each instanceof TransactionSection && each.state() == Section.State.VIOLATED)) {
+      legend(out);
+    }
     return out.raw("</body>\n</html>\n").toString();
   }
 
@@ -148,7 +186,7 @@ public final class HtmlReport {
     return worst;
   }
 
-  private String conclusion() {
+  private String usualConclusion() {
     return switch (overall()) {
       case VALID -> "nothing wrong was found";
       case VIOLATED -> "a guarantee was violated";
@@ -205,7 +243,7 @@ public final class HtmlReport {
           boolean open = fault.toNanos() == Long.MAX_VALUE;
           out.raw("<tr><td>").text(fault.name()).raw("</td><td>");
           out.text(seconds(fault.fromNanos())).raw("</td><td>");
-          out.text(open ? "ever" : seconds(fault.toNanos() - fault.fromNanos()));
+          out.text(open ? "not healed" : seconds(fault.toNanos() - fault.fromNanos()));
           out.raw("</td></tr>\n");
         });
     out.raw("</table></details>\n");
@@ -222,7 +260,7 @@ public final class HtmlReport {
     for (List<String> row : rows) {
       out.raw("<tr>");
       for (int i = 0; i < row.size(); i++) {
-        out.raw(i == 1 ? "<td class=\"" + kind(row.get(i)) + "\">" : "<td>");
+        out.raw(i == 1 ? "<td class=\"" + state(row.get(i)).kind() + "\">" : "<td>");
         out.text(row.get(i)).raw("</td>");
       }
       out.raw("</tr>\n");
@@ -230,20 +268,21 @@ public final class HtmlReport {
     out.raw("</table>\n");
   }
 
-  private static String kind(String verdict) {
+  private static Section.State state(String verdict) {
     return switch (verdict) {
-      case "valid" -> "valid";
-      case "anomalies" -> "violated";
-      default -> "unknown";
+      case "valid" -> Section.State.VALID;
+      case "anomalies" -> Section.State.VIOLATED;
+      default -> Section.State.UNKNOWN;
     };
   }
 
   private void summary(Markup out) {
-    if (sections.size() < 2) {
+    List<Section> checks = sections.stream().filter(Section::isCheck).toList();
+    if (checks.size() < 2) {
       return;
     }
     out.raw("<table>\n<tr><th>check</th><th>verdict</th></tr>\n");
-    for (Section section : sections) {
+    for (Section section : checks) {
       out.raw("<tr><td>").text(section.name());
       out.raw(String.format(Locale.ROOT, "</td><td class=\"%s\">", section.state().kind()));
       out.text(section.headline()).raw("</td></tr>\n");

@@ -45,6 +45,11 @@ interface Section {
   /// Returns the verdict in one line.
   String headline();
 
+  /// Returns whether it has a verdict, rather than only information.
+  default boolean isCheck() {
+    return true;
+  }
+
   void write(Markup out, List<Fault> faults);
 
   static void tiles(Markup out, List<Tile> tiles) {
@@ -79,7 +84,7 @@ interface Section {
               Locale.ROOT,
               "<span class=\"key\" style=\"background:var(--%1$s)\"></span>%2$s",
               kind,
-              kind.equals("culprit") ? "in the argument" : kind));
+              kind.equals("culprit") ? "part of the anomaly" : kind));
     }
     out.raw("<span class=\"key\" style=\"background:var(--fault)\"></span>fault</p>\n");
   }

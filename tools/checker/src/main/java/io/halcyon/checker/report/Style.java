@@ -30,6 +30,12 @@ final class Style {
         font-variant-numeric: tabular-nums; white-space: nowrap; } .figures td.valid, .figures td.violated, .figures td.unknown { font-weight: 600; }
       .figures td:first-child { white-space: nowrap; }
       svg .hang { stroke: var(--soft); stroke-width: 1; stroke-dasharray: 2 3; }
+      .events td { padding: .12rem .6rem; border: 0; } .events td:nth-child(-n+2) { white-space: nowrap; width: 1%; color: var(--soft); }
+      .events td:first-child { text-align: right; font-variant-numeric: tabular-nums; }
+      .events .during { background: var(--fault); } .events .fault td:last-child { font-weight: 600; }
+      .events .trouble td:last-child { color: var(--bad); font-weight: 600; } .events .note { color: var(--soft); }
+      .events .output td:last-child { font: .85rem/1.6 ui-monospace, "Liberation Mono", "DejaVu Sans Mono", monospace; white-space: pre-wrap; }
+      th, .valid, .violated { overflow-wrap: normal; }
       table + table { margin-top: 1.2rem; }
       .card { background: var(--card); border: 1px solid var(--line); border-radius: .6rem;
         padding: 1rem 1.1rem; margin: .9rem 0; }

@@ -18,6 +18,11 @@ record TableSection(
   }
 
   @Override
+  public boolean isCheck() {
+    return false;
+  }
+
+  @Override
   public void write(Markup out, List<Fault> faults) {
     if (latencies != null) {
       new LatencyChart(latencies, faults).draw(out);

@@ -1,6 +1,7 @@
 package io.halcyon.cli.chaos;
 
 import io.halcyon.chaos.agent.InjectedDefect;
+import io.halcyon.chaos.application.Application;
 import io.halcyon.chaos.cluster.Backend;
 import io.halcyon.chaos.cluster.Commands;
 import io.halcyon.chaos.cluster.FileSystem;
@@ -9,14 +10,10 @@ import io.halcyon.chaos.cluster.LocalCluster;
 import io.halcyon.chaos.cluster.LocalSpec;
 import io.halcyon.chaos.cluster.ServerId;
 import io.halcyon.chaos.nemesis.NemesisKind;
-import io.halcyon.chaos.probe.ShardStalls;
 import io.halcyon.chaos.run.ChaosReport;
 import io.halcyon.chaos.run.ChaosRun;
 import io.halcyon.chaos.run.ChaosSpec;
-import io.halcyon.chaos.run.StallTable;
 import io.halcyon.cli.output.OutputFormat;
-import io.halcyon.cli.output.Printer;
-import io.halcyon.cli.output.Row;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.cli.verify.LiveView;
 import io.halcyon.cli.verify.Summary;
@@ -39,7 +36,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -48,7 +44,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -60,16 +55,17 @@ import picocli.CommandLine.Spec;
     header = "Runs partition and crash tests against a temporary cluster.",
     description = {
       "Starts nodes and routers as processes (in network namespaces, if available) or "
-          + "containers, runs the workloads of `halcyon verify`, and injects faults. Checkers"
-          + " validate the recorded history; a probe measures how soon reads and writes "
-          + "recover.",
+          + "containers, and injects faults while your program (--run) or the workloads of "
+          + "`halcyon verify` run. Your --check or the built-in checkers judge the result; a probe "
+          + "measures how soon reads and writes recover.",
       "",
       "Backends: containers needs root, Docker and the project's image "
           + "(deploy/docker/prepare-debian.sh sets them up); netns needs root and the Debian "
           + "packages iproute2 and iptables; local needs nothing but cannot lose "
           + "packets. Default: netns if available.",
       "",
-      "Exit codes: 0 valid; 1 a guarantee was violated, replicas differ or could not be"
+      "Exit codes: 0 valid; 1 one of your commands failed, a guarantee was violated, replicas"
+          + " differ or could not be"
           + " compared, the cluster or its throughput did not recover in time, an uncontended"
           + " transaction aborted without a fault to explain it, or the run failed; 3 no "
           + "violation was found but some checks were inconclusive."
@@ -77,6 +73,7 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExamples:%n",
     footer = {
       "  halcyon chaos",
+      "  halcyon chaos --run ./load.sh --check ./audit.sh --fault-duration 10s",
       "  halcyon chaos --time 10m --nemesis all --workload all --seed 7",
       "  halcyon chaos --nemesis partition --workload bank,register --nodes 5",
       "  halcyon chaos --nemesis isolate-leader,loss --time 90s",
@@ -107,6 +104,9 @@ public final class ChaosCommand implements Callable<Integer> {
   }
 
   private static final String ALL = "all";
+  private static final String NONE = "none";
+  private static final Duration FAULT_MIN = Duration.ofMillis(500);
+  private static final Duration FAULT_MAX = Duration.ofHours(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int OPERATIONS_MAX = 200_000;
 
@@ -117,21 +117,28 @@ public final class ChaosCommand implements Callable<Integer> {
   @SuppressWarnings("NullAway.Init") // set by picocli
   private CommandSpec spec;
 
+  @Mixin private final ApplicationOptions program = new ApplicationOptions();
+
+  @Option(
+      names = "--fault-duration",
+      paramLabel = "TIME",
+      description = "How long each fault lasts, 500ms to 1h (a few seconds, by kind and seed).")
+  private @Nullable Duration faultDuration;
+
   @Option(
       names = "--time",
       paramLabel = "TIME",
       defaultValue = "2m",
-      description = "Duration of the workloads; a plain number is seconds (${DEFAULT-VALUE}).")
+      description = "Duration of the run; a plain number is seconds (${DEFAULT-VALUE}).")
   private String time = "";
 
   @Option(
       names = "--nemesis",
       split = ",",
       paramLabel = "NAME",
-      defaultValue = ALL,
       completionCandidates = NemesisNames.class,
       description = {
-        "Nemeses or families of them, separated by commas, or all (${DEFAULT-VALUE}):",
+        "Nemeses or families of them, separated by commas, or all (all; with --run, a choice of kills, pauses, partitions and delays):",
         "${COMPLETION-CANDIDATES}."
       })
   private List<String> nemeses = List.of();
@@ -140,10 +147,9 @@ public final class ChaosCommand implements Callable<Integer> {
       names = "--workload",
       split = ",",
       paramLabel = "NAME",
-      defaultValue = ALL,
       completionCandidates = WorkloadNames.class,
       description = {
-        "Workloads, separated by commas, or all (${DEFAULT-VALUE}):",
+        "Built-in workloads, separated by commas, or all, or none (all; with --run, none):",
         "${COMPLETION-CANDIDATES}."
       })
   private List<String> workloads = List.of();
@@ -279,10 +285,20 @@ public final class ChaosCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    Application application = program.application();
+    boolean runsProgram = application.has(Application.Phase.RUN);
+    List<WorkloadKind> works = works(runsProgram);
+    if (growth.isGiven() && (works.isEmpty() || !application.isEmpty())) {
+      throw wrong("--grow-to needs built-in workloads, and takes no --setup, --run or --check");
+    }
+    if (faultDuration != null
+        && (faultDuration.compareTo(FAULT_MIN) < 0 || faultDuration.compareTo(FAULT_MAX) > 0)) {
+      throw wrong("--fault-duration must be 500ms to 1h");
+    }
     Backend chosen = backend();
-    List<NemesisKind> kinds = growth.isGiven() ? List.of(NemesisKind.SPLIT) : kinds(chosen);
+    List<NemesisKind> kinds =
+        growth.isGiven() ? List.of(NemesisKind.SPLIT) : kinds(chosen, runsProgram);
     List<ServerId> added = growth.addedNodes(nodes);
-    List<WorkloadKind> works = works();
     long number = seed == null ? Randomness.identity() >>> 16 : seed;
     RunSpec traffic = traffic(number);
     String id = Long.toString(SystemClock.INSTANCE.millis(), Character.MAX_RADIX);
@@ -304,83 +320,41 @@ public final class ChaosCommand implements Callable<Integer> {
                 ChaosSpec.of(traffic, works, kinds, 0, timeout, calm)
                     .withAddedNodes(added)
                     .withPlacement(placement)
-                    .withProgressChecks(added.isEmpty() && defects.isEmpty()),
+                    .withFaultDuration(Optional.ofNullable(faultDuration))
+                    .withApplication(application)
+                    .withProgressChecks(added.isEmpty() && defects.isEmpty() && !works.isEmpty()),
                 cluster,
-                new LiveView(terminal, traffic.length()))
+                new LiveView(terminal, traffic.length(), !works.isEmpty()))
             .run(new HistoryChecker(Runtime.getRuntime().maxMemory() / 2));
+    String again = RepeatCommand.of(spec.commandLine().getParseResult(), number, chosen);
     Path page =
-        RunFiles.write(result.verification(), facts(chosen, result), result::addTo, directory);
+        RunFiles.write(
+            result.verification(), facts(chosen, result, again), result::addTo, directory);
     Files.writeString(directory.resolve("stalls.csv"), result.stalls().csv());
-    print(result, page, again(number, chosen), kinds);
+    new ChaosSummary(terminal, format).print(result, page, again, kinds);
     return Summary.exitCode(result.decision());
   }
 
-  private void print(ChaosReport result, Path page, String again, List<NemesisKind> kinds) {
-    Map<String, String> facts = new LinkedHashMap<>();
-    facts.put("ambiguous", String.format(Locale.ROOT, "%.2f %%", result.ambiguousPercent()));
-    facts.put("affected", result.stalls().summary(ShardStalls::affected));
-    facts.put("unaffected", result.stalls().summary(ShardStalls::unaffected));
-    facts.putAll(result.splitFacts());
-    facts.putAll(result.progressFacts());
-    facts.put("replicas", result.replicas().summary());
-    String found = result.replicas().equal() ? result.verification().decision().word() : "invalid";
-    facts.put("result", result.problems().isEmpty() ? found : found + ", with problems");
-    if (!result.problems().isEmpty()) {
-      facts.put("problems", String.join("; ", result.problems()));
-    }
-    List<String> missed = result.missed(kinds);
-    if (!missed.isEmpty()) {
-      facts.put("not reached", String.join(", ", missed));
-    }
-    facts.put("report", page.toString());
-    facts.put("again", again);
-    if (format == OutputFormat.TABLE) {
-      table(StallTable.COLUMNS, result.stalls().rows());
-      table(ChaosReport.COLUMNS, result.byKind().stream().map(ChaosReport.OfKind::cells).toList());
-    }
-    new Summary(terminal, format).print(result.verification(), facts);
-  }
-
-  private void table(List<String> columns, List<List<String>> rows) {
-    Printer printer = new Printer(terminal, format);
-    for (List<String> cells : rows) {
-      Row row = Row.of(columns.getFirst(), cells.getFirst());
-      for (int i = 1; i < cells.size(); i++) {
-        row = row.with(columns.get(i), cells.get(i));
-      }
-      printer.row(row);
-    }
-    printer.end();
-    terminal.out().println();
-  }
-
-  private Map<String, String> facts(Backend chosen, ChaosReport result) {
+  private Map<String, String> facts(Backend chosen, ChaosReport result, String again) {
     Map<String, String> facts = new LinkedHashMap<>();
     facts.put(
         "cluster",
         "%d nodes, %d routers, %d shards, %s".formatted(nodes, routers, shards, chosen.title()));
-    facts.put(
-        "clients", "%d of each workload, at most %d operations a second".formatted(clients, rate));
-    facts.put("placement", placement.toString());
+    if (result.hasWorkloads()) {
+      facts.put(
+          "clients",
+          "%d of each workload, at most %d operations a second".formatted(clients, rate));
+      facts.put("placement", placement.toString());
+    }
     if (!settings.isEmpty()) {
       facts.put("settings", String.join(" ", settings));
     }
     facts.putAll(result.splitFacts());
-    return facts;
-  }
-
-  /// Returns the command line that reproduces the same faults.
-  private String again(long number, Backend chosen) {
-    StringBuilder line =
-        new StringBuilder("halcyon chaos --seed " + number + " --backend " + chosen.title());
-    for (OptionSpec given : spec.commandLine().getParseResult().matchedOptionsSet()) {
-      if (!Set.of("--seed", "--backend", "--report", "--set").contains(given.longestName())) {
-        line.append(' ').append(given.longestName());
-        line.append(' ').append(String.join(",", given.originalStringValues()));
-      }
+    facts.put("same faults again", again);
+    if (!result.commands().isEmpty()) {
+      facts.put("working directory", Path.of("").toAbsolutePath().toString());
     }
-    settings.forEach(setting -> line.append(" --set ").append(setting));
-    return line.toString();
+    return facts;
   }
 
   private LocalCluster cluster(Backend chosen, Path directory, List<NemesisKind> kinds) {
@@ -467,9 +441,12 @@ public final class ChaosCommand implements Callable<Integer> {
 
   /// Returns the selected nemeses. `all` and family names expand to the nemeses that this cluster
   /// supports.
-  private List<NemesisKind> kinds(Backend chosen) {
+  private List<NemesisKind> kinds(Backend chosen, boolean runsProgram) {
+    if (nemeses.isEmpty() && runsProgram) {
+      return NemesisKind.EVERYDAY;
+    }
     Set<NemesisKind> kinds = new LinkedHashSet<>();
-    for (String name : nemeses) {
+    for (String name : nemeses.isEmpty() ? List.of(ALL) : nemeses) {
       Set<NemesisKind> named =
           NemesisKind.named(name)
               .orElseThrow(() ->
@@ -507,9 +484,12 @@ public final class ChaosCommand implements Callable<Integer> {
     return kind.needsDisks() && disks == null ? FileSystem.TMPFS.obstacle() : Optional.empty();
   }
 
-  private List<WorkloadKind> works() {
+  private List<WorkloadKind> works(boolean runsProgram) {
+    if (workloads.isEmpty() ? runsProgram : workloads.equals(List.of(NONE))) {
+      return List.of();
+    }
     Set<WorkloadKind> works = new LinkedHashSet<>();
-    for (String name : workloads) {
+    for (String name : workloads.isEmpty() ? List.of(ALL) : workloads) {
       if (name.equals(ALL)) {
         works.addAll(List.of(WorkloadKind.values()));
       } else {
@@ -517,7 +497,7 @@ public final class ChaosCommand implements Callable<Integer> {
             WorkloadKind.named(name)
                 .orElseThrow(() ->
                     wrong(
-                        "--workload: no %s; there are %s and all"
+                        "--workload: no %s; there are %s and all, or none alone"
                             .formatted(name, String.join(", ", WorkloadKind.titles())))));
       }
     }

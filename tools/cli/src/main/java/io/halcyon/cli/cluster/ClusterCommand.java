@@ -41,7 +41,12 @@ public final class ClusterCommand implements Runnable {
             new StopCommand(terminal),
             new KillCommand(terminal),
             new RestartCommand(terminal),
-            new AddNodeCommand(terminal), new PartitionCommand(terminal), new DelayCommand(terminal), new PauseCommand(terminal), new ResumeCommand(terminal), new HealCommand(terminal))) {
+            new AddNodeCommand(terminal),
+            new PartitionCommand(terminal),
+            new DelayCommand(terminal),
+            new PauseCommand(terminal),
+            new ResumeCommand(terminal),
+            new HealCommand(terminal))) {
       line.addSubcommand(command);
     }
     return line;

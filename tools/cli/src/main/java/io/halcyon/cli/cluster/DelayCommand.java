@@ -38,10 +38,17 @@ final class DelayCommand implements Callable<Integer> {
   @SuppressWarnings("NullAway.Init") // set by picocli
   private CommandSpec spec;
 
-  @Parameters(index = "0", paramLabel = "TIME", description = "The time added to each round trip, at most 1m.")
+  @Parameters(
+      index = "0",
+      paramLabel = "TIME",
+      description = "The time added to each round trip, at most 1m.")
   private Duration roundTrip = Duration.ZERO;
 
-  @Parameters(index = "1..*", split = ",", paramLabel = "NAME", description = "Delay only the links of these processes; none: all.")
+  @Parameters(
+      index = "1..*",
+      split = ",",
+      paramLabel = "NAME",
+      description = "Delay only the links of these processes; none: all.")
   private List<String> names = List.of();
 
   DelayCommand(Terminal terminal) {
@@ -50,15 +57,16 @@ final class DelayCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-if (roundTrip.isNegative() || roundTrip.compareTo(ROUND_TRIP_MAX) > 0) {
-  throw new ParameterException(spec.commandLine(), "the delay must be 0s to 1m");
-}
+    if (roundTrip.isNegative() || roundTrip.compareTo(ROUND_TRIP_MAX) > 0) {
+      throw new ParameterException(spec.commandLine(), "the delay must be 0s to 1m");
+    }
     try (var control = ClusterControl.existing(data.directory, terminal)) {
-List<ServerId> all = control.cluster().members().stream().map(Member::id).toList();
-List<ServerId> these = names.isEmpty() ? all : control.members(names).stream().map(Member::id).toList();
-Set<Link> links = Partition.between("", these, all).cut();
-var delay = new LinkFaults.Delay(roundTrip.dividedBy(2), Duration.ZERO);
-control.disturb(faults -> faults.delaying(links, delay), data.timeout);
+      List<ServerId> all = control.cluster().members().stream().map(Member::id).toList();
+      List<ServerId> these =
+          names.isEmpty() ? all : control.members(names).stream().map(Member::id).toList();
+      Set<Link> links = Partition.between("", these, all).cut();
+      var delay = new LinkFaults.Delay(roundTrip.dividedBy(2), Duration.ZERO);
+      control.disturb(faults -> faults.delaying(links, delay), data.timeout);
       return 0;
     }
   }

@@ -22,7 +22,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "partition",
     header = "Cuts processes off from the others, until `heal`.",
-    description = "The named processes still reach each other, and clients reach every router. Partitions add up, survive a restart of the process, and need no privileges.",
+    description =
+        "The named processes still reach each other, and clients reach every router. Partitions add up, survive a restart of the process, and need no privileges.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  halcyon cluster partition n1",
@@ -42,7 +43,11 @@ final class PartitionCommand implements Callable<Integer> {
   @Parameters(arity = "1..*", split = ",", paramLabel = "NAME", description = "For instance n2 r1.")
   private List<String> names = List.of();
 
-  @Option(names = "--from", split = ",", paramLabel = "NAME", description = "The other side, separated by commas (all other processes).")
+  @Option(
+      names = "--from",
+      split = ",",
+      paramLabel = "NAME",
+      description = "The other side, separated by commas (all other processes).")
   private List<String> from = List.of();
 
   @Option(names = "--one-way", description = "Block only what the named processes send.")
@@ -55,16 +60,28 @@ final class PartitionCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     try (var control = ClusterControl.existing(data.directory, terminal)) {
-List<ServerId> these = control.members(names).stream().map(Member::id).toList();
-List<ServerId> those = from.isEmpty() ? control.cluster().members().stream().map(Member::id).filter(id -> !these.contains(id)).toList() : control.members(from).stream().map(Member::id).toList();
-if (those.isEmpty() || !Collections.disjoint(these, those)) {
-  throw new ParameterException(spec.commandLine(), "a partition needs two sides without a common process: " + these + " and " + those);
-}
-if (Stream.concat(these.stream(), those.stream()).noneMatch(ServerId::isNode)) {
-  throw new ParameterException(spec.commandLine(), "routers connect only to nodes, so one side needs a node");
-}
-Set<Link> cut = Partition.between("", these, those).cut().stream().filter(link -> !oneWay || these.contains(link.from())).collect(Collectors.toSet());
-control.disturb(faults -> faults.cutting(cut), data.timeout);
+      List<ServerId> these = control.members(names).stream().map(Member::id).toList();
+      List<ServerId> those =
+          from.isEmpty()
+              ? control.cluster().members().stream()
+                  .map(Member::id)
+                  .filter(id -> !these.contains(id))
+                  .toList()
+              : control.members(from).stream().map(Member::id).toList();
+      if (those.isEmpty() || !Collections.disjoint(these, those)) {
+        throw new ParameterException(
+            spec.commandLine(),
+            "a partition needs two sides without a common process: " + these + " and " + those);
+      }
+      if (Stream.concat(these.stream(), those.stream()).noneMatch(ServerId::isNode)) {
+        throw new ParameterException(
+            spec.commandLine(), "routers connect only to nodes, so one side needs a node");
+      }
+      Set<Link> cut =
+          Partition.between("", these, those).cut().stream()
+              .filter(link -> !oneWay || these.contains(link.from()))
+              .collect(Collectors.toSet());
+      control.disturb(faults -> faults.cutting(cut), data.timeout);
       return 0;
     }
   }

@@ -24,7 +24,7 @@ final class PauseCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     try (var control = ClusterControl.existing(data.directory, terminal)) {
-control.setPaused(control.members(names), true);
+      control.setPaused(control.members(names), true);
       return 0;
     }
   }

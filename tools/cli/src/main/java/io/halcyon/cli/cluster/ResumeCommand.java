@@ -24,7 +24,7 @@ final class ResumeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     try (var control = ClusterControl.existing(data.directory, terminal)) {
-control.setPaused(control.members(names), false);
+      control.setPaused(control.members(names), false);
       return 0;
     }
   }

@@ -51,7 +51,9 @@ final class StatusCommand implements Callable<Integer> {
       String state =
           process.isEmpty()
               ? "stopped"
-              : MemberProcess.isPaused(member) ? "paused" : MemberProcess.unready(member).map(why -> "not ready: " + why).orElse("ready");
+              : MemberProcess.isPaused(member)
+                  ? "paused"
+                  : MemberProcess.unready(member).map(why -> "not ready: " + why).orElse("ready");
       allReady &= state.equals("ready");
       String network = process.isEmpty() ? "" : links.describe(faults, member);
       printer.row(

@@ -55,7 +55,10 @@ public final class RouterCommand implements Callable<Integer> {
     ServerProcess.shortenDnsCache();
     ServerProcess.disableLeakDetection();
     ServerProcess.logSettings(config, "router");
-    Router router = Router.start(config.value().router(), SystemClock.INSTANCE, LinkFollower.socketsOfThisProcess()).startWarmUp();
+    Router router =
+        Router.start(
+                config.value().router(), SystemClock.INSTANCE, LinkFollower.socketsOfThisProcess())
+            .startWarmUp();
     return ServerProcess.serve(
         new CompletableFuture<>(),
         BoundedShutdown.after(config.value().router().closeGrace(), router::close));

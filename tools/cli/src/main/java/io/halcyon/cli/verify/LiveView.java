@@ -14,10 +14,17 @@ public final class LiveView implements Watcher {
 
   private final Terminal terminal;
   private final Duration length;
+  private final boolean counts;
   private int drawn;
   private long nextPlainSecond = PLAIN_SECONDS;
 
   public LiveView(Terminal terminal, Duration length) {
+    this(terminal, length, true);
+  }
+
+  /// @param counts whether there are workloads, whose operations it counts
+  public LiveView(Terminal terminal, Duration length, boolean counts) {
+    this.counts = counts;
     this.terminal = terminal;
     this.length = length;
   }
@@ -34,11 +41,16 @@ public final class LiveView implements Watcher {
     String line =
         String.format(
             Locale.ROOT,
-            "  %6.1f s  of %d s, %,d operations succeeded, %,d are ambiguous%s",
+            "  %6.1f s  of %d s%s%s",
             at.toMillis() / 1e3,
             length.toSeconds(),
-            succeeded,
-            ambiguous,
+            counts
+                ? String.format(
+                    Locale.ROOT,
+                    ", %,d operations succeeded, %,d are ambiguous",
+                    succeeded,
+                    ambiguous)
+                : "",
             faults.isEmpty() ? "" : "; now: " + String.join(", ", faults));
     if (terminal.interactive()) {
       terminal.redraw(line, drawn);

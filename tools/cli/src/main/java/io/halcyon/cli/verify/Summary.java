@@ -40,14 +40,26 @@ public final class Summary {
 
   /// @param facts shown in addition, as text
   public void print(Verification run, Map<String, String> facts) {
+    print(run, run.decision(), facts);
+  }
+
+  /// @param verdict of the whole run, which may have more checks than its workloads
+  public void print(Verification run, Decision verdict, Map<String, String> facts) {
     switch (format) {
-      case JSON -> json(run, facts);
-      case TABLE -> table(run, facts);
+      case JSON -> json(run, verdict, facts);
+      case TABLE -> {
+        if (run.workloads().isEmpty()) {
+          faults(run.faults());
+        } else {
+          table(run);
+        }
+        facts.forEach((name, value) -> terminal.out().println(name + ": " + value));
+      }
     }
     terminal.flush();
   }
 
-  private void table(Verification run, Map<String, String> facts) {
+  private void table(Verification run) {
     Printer printer = new Printer(terminal, format);
     for (WorkloadReport each : run.workloads()) {
       OperationStats stats = each.stats();
@@ -86,7 +98,6 @@ public final class Summary {
             run.sum(OperationStats::ambiguous),
             VerificationPage.show(run.length()),
             run.seed());
-    facts.forEach((name, value) -> terminal.out().println(name + ": " + value));
   }
 
   private void explain(Finding finding) {
@@ -111,9 +122,9 @@ public final class Summary {
     terminal.out().println("faults: " + faults.size() + ": " + String.join(", ", texts));
   }
 
-  private void json(Verification run, Map<String, String> facts) {
+  private void json(Verification run, Decision verdict, Map<String, String> facts) {
     Row row =
-        Row.of("verdict", run.decision().word())
+        Row.of("verdict", verdict.word())
             .with("seed", run.seed())
             .with("millis", run.length().toMillis())
             .with("operations", run.sum(OperationStats::operations))

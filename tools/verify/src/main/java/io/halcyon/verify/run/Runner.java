@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /// Runs workloads concurrently against a database while faults are injected.
 ///
@@ -60,16 +61,17 @@ public final class Runner {
       runOpening(kind, transactions);
     }
     List<WorkloadRun> running = workloadRuns.stream().filter(WorkloadRun::isRunnable).toList();
-    report(
+    Consumer<String> step = kinds.isEmpty() ? _ -> {} : this::report;
+    step.accept(
         "running: "
             + String.join(", ", running.stream().map(each -> each.kind().title()).toList()));
     runWithFaults(running, faultInjector);
-    report("reading everything once more");
+    step.accept("final reads");
     for (WorkloadRun workloadRun : running) {
       runClosing(workloadRun);
     }
     Duration length = now();
-    report("judging");
+    step.accept("checking the histories");
     List<WorkloadReport> reports =
         workloadRuns.stream().map(workloadRun -> workloadRun.check(checker)).toList();
     return new Verification(spec.seed(), length, reports, faults.faults());
@@ -160,9 +162,9 @@ public final class Runner {
   private void awaitEnd(List<WorkloadRun> running, List<Thread> clients, BooleanSupplier prolonged)
       throws InterruptedException {
     long end = clock.monotonicNanos() + spec.length().toNanos();
-    while ((clock.monotonicNanos() < end || prolonged.getAsBoolean())
-        && !stop.isNow()
-        && clients.stream().anyMatch(Thread::isAlive)) {
+    while (!stop.isNow()
+        && (prolonged.getAsBoolean()
+            || (clock.monotonicNanos() < end && clients.stream().anyMatch(Thread::isAlive)))) {
       long left = end - clock.monotonicNanos();
       stop.await(left > 0 && left < TICK.toNanos() ? Duration.ofNanos(left) : TICK);
       long succeeded = 0;

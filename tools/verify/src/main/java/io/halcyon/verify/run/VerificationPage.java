@@ -35,9 +35,11 @@ public final class VerificationPage {
 
   /// @param more adds the fault injector's sections, before those of the workloads
   public String render(Consumer<HtmlReport> more) {
-    HtmlReport page = new HtmlReport("Halcyon, verified");
-    page.fact("operations", operations());
-    page.fact("longest time without a success", show(run.longestGap()));
+    HtmlReport page = new HtmlReport("Halcyon verification run");
+    if (!run.workloads().isEmpty()) {
+      page.fact("operations", operations());
+      page.fact("longest time without a success", show(run.longestGap()));
+    }
     page.fact("length", show(run.length()));
     page.fact("seed", Long.toString(run.seed()));
     facts.forEach(page::fact);
@@ -97,7 +99,8 @@ public final class VerificationPage {
   private static void sections(HtmlReport page, WorkloadReport report) {
     String title = report.kind().title();
     if (!report.damaged().isEmpty()) {
-      page.problem(title + ": answers", "no correct database gives them", report.damaged());
+      page.problem(
+          title + ": wrong results", "no correct database returns these", report.damaged());
     }
     for (Finding finding : report.findings()) {
       finding.addTo(page, report.kind());
@@ -109,7 +112,7 @@ public final class VerificationPage {
     } else if (report.stats().ok() == 0) {
       page.undecided(title + ": not decided", "no operation succeeded", remarks);
     } else if (!remarks.isEmpty()) {
-      page.remark(title + ": to know", remarks.removeFirst(), remarks);
+      page.remark(title + ": notes", remarks.removeFirst(), remarks);
     }
   }
 
