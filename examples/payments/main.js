@@ -2,7 +2,6 @@
 import { randomInt, randomUUID } from "node:crypto";
 import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import pg from "pg";
 import { payNaively, payOnce, pool } from "./payments.js";
 
@@ -49,7 +48,6 @@ async function run() {
       await pay(payment);
       appendFileSync(receipts, JSON.stringify(payment) + "\n");
       paid++;
-      await sleep(randomInt(100));
     }
   };
   await Promise.all(Array.from({ length: CUSTOMERS }, (_, i) => customer(i + 1)));

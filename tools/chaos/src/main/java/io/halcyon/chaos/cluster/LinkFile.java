@@ -1,14 +1,13 @@
 package io.halcyon.chaos.cluster;
 
 import io.halcyon.chaos.cluster.Network.Link;
-import io.halcyon.core.file.DurableFiles;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -54,8 +53,14 @@ public record LinkFile(Path path) {
           String nanos = delay.least().toNanos() + " " + delay.jitter().toNanos();
           text.append("delay " + names(link) + " " + nanos + "\n");
         });
-    DurableFiles.write(path, text.toString().getBytes(StandardCharsets.UTF_8));
+    replace(path, text.toString());
     return version;
+  }
+
+  /// Without fsync, which would lengthen the faults. They need not survive a crash of the machine.
+  private static void replace(Path file, String text) throws IOException {
+    Path aside = Files.writeString(file.resolveSibling(file.getFileName() + ".new"), text);
+    Files.move(aside, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
   private static String names(Link link) {
@@ -112,8 +117,18 @@ public record LinkFile(Path path) {
   }
 
   void acknowledge(ServerId server, long version, long delayedCount) throws IOException {
-    DurableFiles.write(
-        acknowledgement(server), (version + " " + delayedCount).getBytes(StandardCharsets.UTF_8));
+    replace(acknowledgement(server), version + " " + delayedCount);
+  }
+
+  /// Removes a server's acknowledgement, before its next start.
+  void forget(ServerId server) throws IOException {
+    Files.deleteIfExists(acknowledgement(server));
+  }
+
+  /// Returns false for a server that has yet to read this file for the first time, and so has no
+  /// connections.
+  boolean isFollowedBy(ServerId server) {
+    return Files.exists(acknowledgement(server));
   }
 
   private Path acknowledgement(ServerId server) {

@@ -56,6 +56,8 @@ public final class LinkFollower {
       throw new IOException(LinkFile.PROPERTY + " must be SERVER,PATH: " + property);
     }
     var follower = new LinkFollower(ServerId.parse(parts[0]), new LinkFile(Path.of(parts[1])));
+    // Before the first read, so that a writer that finds no acknowledgement need not wait.
+    follower.file.acknowledge(follower.self, 0, 0);
     follower.poll();
     Thread.ofPlatform().daemon().name("halcyon-links").start(follower::follow);
     return follower.sockets;

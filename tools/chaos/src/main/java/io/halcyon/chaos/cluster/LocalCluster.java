@@ -247,6 +247,9 @@ public final class LocalCluster implements ClusterDriver {
       throw new IllegalStateException("cannot start " + server + ": the cluster is closed");
     }
     noteExit(server(server));
+    if (state(server) == State.DOWN) {
+      links.starting(server);
+    }
     server(server).start();
   }
 

@@ -14,7 +14,6 @@ import java.util.Map;
 ///
 /// Owned by the thread that drives the cluster.
 final class ServerLinks implements Network {
-  /// A server that has just been started must first load its classes.
   private static final Duration APPLY_TIMEOUT = Duration.ofMinutes(1);
 
   private final ClusterDriver cluster;
@@ -28,6 +27,15 @@ final class ServerLinks implements Network {
 
   static LinkFile fileOf(Machine machine) {
     return new LinkFile(machine.directory().resolve("links"));
+  }
+
+  /// Call it before each start of a server.
+  void starting(ServerId server) {
+    try {
+      fileOf(cluster.machine(server)).forget(server);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Override
@@ -69,7 +77,9 @@ final class ServerLinks implements Network {
     }
   }
 
+  /// Waiting for a server that is still starting would lengthen the fault by seconds.
   private boolean runs(ServerId server) {
-    return cluster.state(server) == ClusterDriver.State.RUNNING;
+    return cluster.state(server) == ClusterDriver.State.RUNNING
+        && fileOf(cluster.machine(server)).isFollowedBy(server);
   }
 }

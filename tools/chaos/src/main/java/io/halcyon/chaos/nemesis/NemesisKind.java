@@ -77,7 +77,7 @@ public enum NemesisKind {
   SHATTER("shatter", "partition", 3, "no node sees another, so that no shard has a majority"),
   BRIDGE("bridge", "partition", 3, "two halves that see each other only through one node"),
   RING("ring", "partition", 4, "each node sees only the next nodes of a ring"),
-  ONE_WAY("one-way", "partition", 2, "one node hears nobody, or nobody hears it"),
+  ONE_WAY("one-way", "partition", 2, "all traffic to one node, or from it, is blocked"),
   ISOLATE_LEADER(
       "isolate-leader", "partition", 2, "a shard's leader is cut off from the other nodes"),
   ISOLATE_FOLLOWER(

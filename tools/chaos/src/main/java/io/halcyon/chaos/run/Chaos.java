@@ -102,7 +102,12 @@ final class Chaos implements FaultInjector {
   /// Throughput must return under load: a retry storm may end when the clients do.
   @Override
   public boolean prolongsRun() {
-    return monitor.isPresent() || spec.workloads().isEmpty() || !spec.application().isEmpty();
+    return monitor.isPresent() || hasTraffic();
+  }
+
+  @Override
+  public boolean hasTraffic() {
+    return spec.workloads().isEmpty() || !spec.application().isEmpty();
   }
 
   @Override

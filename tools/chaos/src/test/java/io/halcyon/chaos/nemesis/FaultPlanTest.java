@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.chaos.cluster.ServerId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -28,6 +30,27 @@ class FaultPlanTest {
   @Test
   void theSameSeedPlansTheSameFaults() {
     assertThat(faults(all(7), 60)).isEqualTo(faults(all(7), 60)).isNotEqualTo(faults(all(8), 60));
+  }
+
+  @Test
+  void aGivenDurationChangesTheLengthsAndNothingElse() {
+    FaultPlan usual = all(7);
+    FaultPlan fixed =
+        new FaultPlan(
+            7, servers(5), ALL, FaultPlan.SLOWDOWN_LENGTH, Optional.of(Duration.ofSeconds(77)));
+
+    for (int i = 0; i < 2 * usual.roundLength(); i++) {
+      FaultPlan.Planned planned = fixed.next();
+      String text = planned.fault().describe();
+      assertThat(withoutLengths(text)).isEqualTo(withoutLengths(usual.next().fault().describe()));
+      if (text.matches(".*(for|down) [0-9.]+ s.*")) {
+        assertThat(text).containsPattern("(for|down) 77.0 s");
+      }
+    }
+  }
+
+  private static String withoutLengths(String description) {
+    return description.replaceAll("(for|down|[0-9]+ times in) [0-9.]+ s", "");
   }
 
   @Test

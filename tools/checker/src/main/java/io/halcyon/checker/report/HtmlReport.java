@@ -211,7 +211,7 @@ public final class HtmlReport {
         out.raw("<tr><th>").text(name).raw("</th><td>").text(value).raw("</td></tr>\n"));
     if (!faults.isEmpty()) {
       out.raw(String.format(Locale.ROOT, "<tr><th>faults</th><td>%d: ", faults.size()));
-      out.text(String.join(", ", faults.stream().map(Fault::name).distinct().toList()));
+      out.text(String.join("; ", faults.stream().map(Fault::name).distinct().toList()));
       out.raw("</td></tr>\n");
     }
     out.raw("</table>\n");

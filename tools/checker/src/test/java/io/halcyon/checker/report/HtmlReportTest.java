@@ -51,7 +51,7 @@ class HtmlReportTest {
         .startsWith("<!DOCTYPE html>")
         .contains("<span class=\"badge valid\">pass</span> nothing wrong was found")
         .contains("keeps strict serializability")
-        .doesNotContain("<svg");
+        .doesNotContain("<svg", "How to read a cycle");
   }
 
   @Test
@@ -62,7 +62,8 @@ class HtmlReportTest {
             .render();
 
     assertThat(page)
-        .contains("a guarantee was violated", "violates strict serializability")
+        .contains(
+            "a guarantee was violated", "violates strict serializability", "How to read a cycle")
         .contains("aria-label=\"cycle\"", "aria-label=\"timeline\"", "pause n2")
         .contains("T7 read x = [], without 5, which T3 appended; so T7 came before T3.")
         .contains("T3 would have to come before itself: a contradiction.");
@@ -79,6 +80,9 @@ class HtmlReportTest {
     String page =
         report(history)
             .fact(evil, evil)
+            .conclusion(evil)
+            .command(evil, "anomalies", evil, evil, List.of(evil))
+            .events(evil, evil, List.of(new Event(1, Event.Kind.OUTPUT, evil, evil)))
             .fault(new Fault(evil, 0, Long.MAX_VALUE))
             .linearizability(evil, single, new LinearizabilityChecker().check(single))
             .workload(history, new BankCheck(Set.of(evil), 1).check(history))

@@ -38,24 +38,26 @@ public final class LiveView implements Watcher {
   @Override
   public synchronized void progress(
       Duration at, long succeeded, long ambiguous, List<String> faults) {
+    String state =
+        counts
+            ? String.format(
+                Locale.ROOT,
+                "of %d s, %,d operations succeeded, %,d are ambiguous",
+                length.toSeconds(),
+                succeeded,
+                ambiguous)
+            : "running";
     String line =
         String.format(
             Locale.ROOT,
-            "  %6.1f s  of %d s%s%s",
+            "  %6.1f s  %s%s",
             at.toMillis() / 1e3,
-            length.toSeconds(),
-            counts
-                ? String.format(
-                    Locale.ROOT,
-                    ", %,d operations succeeded, %,d are ambiguous",
-                    succeeded,
-                    ambiguous)
-                : "",
+            state,
             faults.isEmpty() ? "" : "; now: " + String.join(", ", faults));
     if (terminal.interactive()) {
       terminal.redraw(line, drawn);
       drawn = line.length();
-    } else if (at.toSeconds() >= nextPlainSecond) {
+    } else if (counts && at.toSeconds() >= nextPlainSecond) {
       nextPlainSecond = at.toSeconds() + PLAIN_SECONDS;
       terminal.err().println(line);
     }

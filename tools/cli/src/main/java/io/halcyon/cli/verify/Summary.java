@@ -119,7 +119,7 @@ public final class Summary {
             .map(each ->
                 each.getKey() + (each.getValue() == 1 ? "" : " (" + each.getValue() + " times)"))
             .toList();
-    terminal.out().println("faults: " + faults.size() + ": " + String.join(", ", texts));
+    terminal.out().println("faults: " + faults.size() + ": " + String.join("; ", texts));
   }
 
   private void json(Verification run, Decision verdict, Map<String, String> facts) {

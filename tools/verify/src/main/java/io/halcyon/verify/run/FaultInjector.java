@@ -18,6 +18,11 @@ public interface FaultInjector {
     return false;
   }
 
+  /// Returns whether it has traffic of its own, so that the run needs no client of a workload.
+  default boolean hasTraffic() {
+    return false;
+  }
+
   /// Returns whether the clients continue past the run's length until {@link #run} returns. It must
   /// then keep time itself.
   default boolean prolongsRun() {

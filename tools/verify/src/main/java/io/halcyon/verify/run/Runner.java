@@ -14,7 +14,6 @@ import io.halcyon.verify.workload.WorkloadKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// Runs workloads concurrently against a database while faults are injected.
@@ -138,7 +137,7 @@ public final class Runner {
                 Thread.currentThread().interrupt();
               }
             });
-    awaitEnd(running, clients, () -> faultInjector.prolongsRun() && disturbing.isAlive());
+    awaitEnd(running, clients, faultInjector, disturbing);
     stop.signal();
     for (Thread client : clients) {
       client.join();
@@ -159,12 +158,14 @@ public final class Runner {
         .start(body);
   }
 
-  private void awaitEnd(List<WorkloadRun> running, List<Thread> clients, BooleanSupplier prolonged)
+  private void awaitEnd(
+      List<WorkloadRun> running, List<Thread> clients, FaultInjector injector, Thread disturbing)
       throws InterruptedException {
     long end = clock.monotonicNanos() + spec.length().toNanos();
-    while (!stop.isNow()
-        && (prolonged.getAsBoolean()
-            || (clock.monotonicNanos() < end && clients.stream().anyMatch(Thread::isAlive)))) {
+    while ((clock.monotonicNanos() < end || (injector.prolongsRun() && disturbing.isAlive()))
+        && !stop.isNow()
+        && (clients.stream().anyMatch(Thread::isAlive)
+            || (injector.hasTraffic() && disturbing.isAlive()))) {
       long left = end - clock.monotonicNanos();
       stop.await(left > 0 && left < TICK.toNanos() ? Duration.ofNanos(left) : TICK);
       long succeeded = 0;
