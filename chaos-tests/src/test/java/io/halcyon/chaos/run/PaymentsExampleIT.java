@@ -53,7 +53,7 @@ class PaymentsExampleIT {
     assertThat(chaos.output()).contains("--check | 0 of 16 balances", "result: valid");
     assertThat(report("fixed"))
         .content()
-        .contains("cut all nodes from each other for 3.0 s", "writes stall for", "; retrying")
+        .contains("cut all nodes from each other for 3.0 s", "writes stall for", "0 of 16")
         .contains("halcyon chaos --seed ", "--run &#39;node main.js run fixed&#39;")
         .doesNotContain("badge violated", "badge unknown");
   }

@@ -35,7 +35,7 @@ final class Style {
       .events .during { background: var(--fault); } .events .fault td:last-child { font-weight: 600; }
       .events .trouble td:last-child { color: var(--bad); font-weight: 600; } .events .note { color: var(--soft); }
       .events .output td:last-child { font: .85rem/1.6 ui-monospace, "Liberation Mono", "DejaVu Sans Mono", monospace; white-space: pre-wrap; }
-      th, .valid, .violated { overflow-wrap: normal; }
+      th, .valid, .violated, .costs td { overflow-wrap: normal; } .costs td:first-child { white-space: nowrap; }
       table + table { margin-top: 1.2rem; }
       .card { background: var(--card); border: 1px solid var(--line); border-radius: .6rem;
         padding: 1rem 1.1rem; margin: .9rem 0; }

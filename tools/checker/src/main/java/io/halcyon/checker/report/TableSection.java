@@ -27,7 +27,7 @@ record TableSection(
     if (latencies != null) {
       new LatencyChart(latencies, faults).draw(out);
     }
-    out.raw("<table>\n<tr>");
+    out.raw("<table class=\"costs\">\n<tr>");
     columns.forEach(column -> out.raw("<th>").text(column).raw("</th>"));
     out.raw("</tr>\n");
     for (List<String> row : rows) {
