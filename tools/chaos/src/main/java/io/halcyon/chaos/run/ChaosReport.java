@@ -71,8 +71,9 @@ public record ChaosReport(
     return !verification.workloads().isEmpty();
   }
 
+  /// Without a fault, only the built-in workloads by themselves check anything.
   private boolean isUntested() {
-    return !hasWorkloads() && outages.isEmpty();
+    return outages.isEmpty() && !(hasWorkloads() && commands.isEmpty());
   }
 
   /// Returns the verdict in a sentence, with its first reason.
@@ -94,7 +95,7 @@ public record ChaosReport(
         .filter(command -> command.decision() == overall)
         .map(CommandResult::describe)
         .findFirst()
-        .orElse("the run ended before its first fault");
+        .orElse("the run ended before its first fault; raise --time");
   }
 
   /// Returns the report's facts about growth and splits, by name.
