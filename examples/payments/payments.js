@@ -7,8 +7,7 @@ const ATTEMPTS_MAX = 100;
 
 export const pool = new pg.Pool({
   connectionString: process.env.DATABASE_URL,
-  connectionTimeoutMillis: TIMEOUT_MILLIS,
-  query_timeout: TIMEOUT_MILLIS,
+  connectionTimeoutMillis: 10 * TIMEOUT_MILLIS,
   max: 16,
 });
 pool.on("error", (error) => console.log(`lost an idle connection: ${error.message}`));
@@ -37,7 +36,8 @@ export function payOnce({ id, payer, payee, cents }) {
 async function retry(statement, values) {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await pool.query(statement, values);
+      // The timeout grows, so that a database that is merely slow still gets to answer.
+      return await pool.query({ text: statement, values, query_timeout: attempt * TIMEOUT_MILLIS });
     } catch (error) {
       if (attempt === ATTEMPTS_MAX || !isTransient(error)) throw error;
       console.log(`account ${values[0]}: ${error.message}; retrying`);

@@ -48,6 +48,8 @@ final class UserProcess implements AutoCloseable {
                 command)
             .redirectErrorStream(true);
     environment.accept(builder.environment());
+    // This throws once the JVM is shutting down, so no command starts after Ctrl-C.
+    Runtime.getRuntime().removeShutdownHook(killAtExit);
     supervisor = builder.start();
     Runtime.getRuntime().addShutdownHook(killAtExit);
     Thread.ofPlatform().daemon().name("chaos-output").start(() -> read(output, log, runNanos));
