@@ -2,9 +2,6 @@ package io.halcyon.chaos.agent;
 
 import java.io.File;
 import java.io.IOException;
-import java.net.Inet4Address;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.nio.channels.FileChannel;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
@@ -12,7 +9,6 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.locks.LockSupport;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// The methods that the patched classes of a server call. Public only because those classes are in
@@ -78,18 +74,6 @@ public final class Hooks {
     for (long paused = 0; paused < set.forcePauseNanos(); paused += LOOK_NANOS) {
       LockSupport.parkNanos(Math.min(set.forcePauseNanos() - paused, LOOK_NANOS));
     }
-  }
-
-  /// Returns the delay to inject before data from the network arrives.
-  static long arrivalDelayNanos(RandomGenerator random, @Nullable SocketAddress sender) {
-    Controls set = controls;
-    if (set != null
-        && sender instanceof InetSocketAddress from
-        && from.getAddress() instanceof Inet4Address host
-        && set.isNear(Byte.toUnsignedInt(host.getAddress()[3]))) {
-      return 0;
-    }
-    return set == null ? 0 : set.delayNanos(random);
   }
 
   private static void note(FileChannel channel, long position) throws IOException {

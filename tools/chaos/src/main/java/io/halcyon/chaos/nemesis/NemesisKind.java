@@ -77,7 +77,7 @@ public enum NemesisKind {
   SHATTER("shatter", "partition", 3, "no node sees another, so that no shard has a majority"),
   BRIDGE("bridge", "partition", 3, "two halves that see each other only through one node"),
   RING("ring", "partition", 4, "each node sees only the next nodes of a ring"),
-  ONE_WAY("one-way", "partition", 2, "one node hears nobody, or nobody hears it"),
+  ONE_WAY("one-way", "partition", 2, "all traffic to one node, or from it, is blocked"),
   ISOLATE_LEADER(
       "isolate-leader", "partition", 2, "a shard's leader is cut off from the other nodes"),
   ISOLATE_FOLLOWER(
@@ -109,6 +109,20 @@ public enum NemesisKind {
   ISOLATE_ROUTER("isolate-router", "outage", 1, "a router reaches no other server for a minute"),
   FREEZE_ROUTER("freeze-router", "outage", 1, "SIGSTOP of a router for a minute, then SIGCONT");
 
+  /// The faults that production sees most, and that an application must therefore survive. One
+  /// round of them takes less than two minutes.
+  public static final List<NemesisKind> EVERYDAY =
+      List.of(
+          KILL_LEADER,
+          KILL_ROUTER,
+          PAUSE_NODE,
+          PAUSE_ROUTER,
+          RESTART,
+          ISOLATE_LEADER,
+          MAJORITY,
+          SHATTER,
+          DELAY);
+
   private final String title;
   private final String family;
   private final int nodesMin;
@@ -134,9 +148,9 @@ public enum NemesisKind {
     return description;
   }
 
-  /// Returns whether it needs network faults, which not every backend supports.
-  public boolean needsNetwork() {
-    return family.equals("partition") || family.equals("loss") || this == ISOLATE_ROUTER;
+  /// Returns whether it needs a backend that can lose packets.
+  public boolean needsPacketLoss() {
+    return this == LOSS;
   }
 
   /// Returns whether it comes after the other kinds in each round. An outage is so long that it

@@ -18,11 +18,16 @@ record TableSection(
   }
 
   @Override
+  public boolean isCheck() {
+    return false;
+  }
+
+  @Override
   public void write(Markup out, List<Fault> faults) {
     if (latencies != null) {
       new LatencyChart(latencies, faults).draw(out);
     }
-    out.raw("<table>\n<tr>");
+    out.raw("<table class=\"costs\">\n<tr>");
     columns.forEach(column -> out.raw("<th>").text(column).raw("</th>"));
     out.raw("</tr>\n");
     for (List<String> row : rows) {

@@ -14,10 +14,17 @@ public final class LiveView implements Watcher {
 
   private final Terminal terminal;
   private final Duration length;
+  private final boolean counts;
   private int drawn;
   private long nextPlainSecond = PLAIN_SECONDS;
 
   public LiveView(Terminal terminal, Duration length) {
+    this(terminal, length, true);
+  }
+
+  /// @param counts whether there are workloads, whose operations it counts
+  public LiveView(Terminal terminal, Duration length, boolean counts) {
+    this.counts = counts;
     this.terminal = terminal;
     this.length = length;
   }
@@ -31,19 +38,26 @@ public final class LiveView implements Watcher {
   @Override
   public synchronized void progress(
       Duration at, long succeeded, long ambiguous, List<String> faults) {
+    String state =
+        counts
+            ? String.format(
+                Locale.ROOT,
+                "of %d s, %,d operations succeeded, %,d are ambiguous",
+                length.toSeconds(),
+                succeeded,
+                ambiguous)
+            : "running";
     String line =
         String.format(
             Locale.ROOT,
-            "  %6.1f s  of %d s, %,d operations succeeded, %,d are ambiguous%s",
+            "  %6.1f s  %s%s",
             at.toMillis() / 1e3,
-            length.toSeconds(),
-            succeeded,
-            ambiguous,
+            state,
             faults.isEmpty() ? "" : "; now: " + String.join(", ", faults));
     if (terminal.interactive()) {
       terminal.redraw(line, drawn);
       drawn = line.length();
-    } else if (at.toSeconds() >= nextPlainSecond) {
+    } else if (counts && at.toSeconds() >= nextPlainSecond) {
       nextPlainSecond = at.toSeconds() + PLAIN_SECONDS;
       terminal.err().println(line);
     }
