@@ -1,6 +1,7 @@
 package io.halcyon.router;
 
 import io.halcyon.core.hlc.GuardedClock;
+import io.halcyon.core.load.BackgroundTimer;
 import io.halcyon.router.activity.KeyNames;
 import io.halcyon.router.activity.OpenSessions;
 import io.halcyon.router.console.Activity;
@@ -14,7 +15,9 @@ import io.halcyon.router.txn.Transactions;
 import io.halcyon.router.txn.admin.TransactionAdmin;
 import io.halcyon.rpc.monitor.MetricSampler;
 import io.halcyon.rpc.monitor.ProcessResources;
+import io.halcyon.rpc.version.Build;
 import io.halcyon.sql.engine.DistributedSqlEngine;
+import java.time.Duration;
 
 /// What a router knows about its own sessions, transactions, statements and resources, and the
 /// handler through which every router asks for it.
@@ -26,6 +29,7 @@ record MonitoringComponent(
     Activity activity,
     LocalReports reports,
     PeerRequestHandler localHandler) {
+  private static final Duration ROUTER_DISCOVERY_INTERVAL = Duration.ofSeconds(20);
 
   static MonitoringComponent start(
       RouterContext context,
@@ -71,8 +75,31 @@ record MonitoringComponent(
             settings,
             reports,
             () -> transactions.protectedTimestamps().readers(identity.id()));
+    startRouterDiscovery(context, cluster);
     return new MonitoringComponent(
         open, keyNames, transactionAdmin, settings, activity, reports, localHandler);
+  }
+
+  /// Lets the console report a router that died while no console was open.
+  private static void startRouterDiscovery(RouterContext context, ClusterComponent cluster) {
+    RouterIdentity identity = context.identity();
+    Runnable discover =
+        () -> {
+          long began = context.clock().millis();
+          var own = Build.CURRENT.router(identity.id(), identity.shownAddress()).build();
+          cluster.events().routers().observe(cluster.link().routers(own).getRoutersList(), began);
+        };
+    BackgroundTimer timer =
+        BackgroundTimer.start(
+            context.loops().next()::schedule,
+            ROUTER_DISCOVERY_INTERVAL,
+            context.clock()::slowdown,
+            () -> {
+              if (context.view().current().version() > 0) {
+                Thread.ofVirtual().name("halcyon-router-discovery").start(discover);
+              }
+            });
+    context.onClose(timer::close);
   }
 
   private static MetricSampler startSampler(RouterContext context) {

@@ -6,6 +6,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.ring.Ring;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.placement.Placement;
 import io.halcyon.proto.v1.ChangeRingRequest;
@@ -17,6 +18,7 @@ import io.halcyon.proto.v1.RingOrder;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.rpc.state.RingChanges;
 import io.halcyon.rpc.state.ShardCapacity;
 import java.util.Collections;
 import java.util.HashSet;
@@ -238,12 +240,26 @@ public final class RingPlans {
   }
 
   /// Reverses the ring change in progress: moved and moving tokens return, and an added shard is
-  /// removed.
+  /// removed. An undo is never reversed, so that repeating the request is harmless.
   private ClusterState undone(ClusterState state) {
     if (!state.hasRingChange()) {
-      throw invalid("no tokens are moving");
+      throw invalid("no tokens are moving, so there is nothing to undo");
     }
     RingChange change = state.getRingChange();
+    RingChange.Builder undo = RingChanges.isUndo(change) ? change.toBuilder() : reversed(state);
+    if (request.getBytesPerSecond() != 0) {
+      undo.setBytesPerSecond(request.getBytesPerSecond());
+    }
+    response = ChangeRingResponse.newBuilder().setVnodes(undo.getVnodes()).build();
+    return state.toBuilder().setRingChange(undo.setDespitePause(true)).build();
+  }
+
+  private RingChange.Builder reversed(ClusterState state) {
+    RingChange change = state.getRingChange();
+    long meant = request.getUndo().getStartedMillis();
+    if (meant != 0 && meant != change.getStartedMillis()) {
+      throw invalid("that move has ended, and another has begun: " + RingChanges.describe(change));
+    }
     Set<Integer> earlier = new HashSet<>(change.getBefore().getShardsList());
     int added =
         change.getGoal().getShardsList().stream()
@@ -256,17 +272,14 @@ public final class RingPlans {
     for (int i = 0; i < now.size(); i++) {
       vnodes += now.shard(i).equals(goal.ownerOf(now.token(i))) ? 0 : 1;
     }
-    response = ChangeRingResponse.newBuilder().setVnodes(vnodes).build();
-    return state.toBuilder()
-        .setRingChange(
-            change.toBuilder()
-                .setGoal(change.getBefore())
-                .setBefore(change.getGoal())
-                .setVnodes(vnodes)
-                .setStartedMillis(nowMillis)
-                .setLeaving(added)
-                .setDespitePause(true))
-        .build();
+    return change.toBuilder()
+        .setGoal(change.getBefore())
+        .setBefore(change.getGoal())
+        .setVnodes(vnodes)
+        .setBytes(0)
+        .setStartedMillis(nowMillis)
+        .setLeaving(added)
+        .setUndoing(Finalization.isDone(state.getLevel()));
   }
 
   /// Returns the state with rebalancing paused, resumed or throttled as an operator requests.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.proto.v1.AddShard;
 import io.halcyon.proto.v1.ChangeRingRequest;
@@ -17,6 +18,7 @@ import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.TokenMove;
 import io.halcyon.proto.v1.UndoRingChange;
+import io.halcyon.rpc.state.RingChanges;
 import io.halcyon.txn.movement.MoveRecord;
 import java.util.List;
 import java.util.Map;
@@ -128,6 +130,50 @@ class RingPlansTest {
         moved(TokenMoves.finished(undone, TokenMoves.record(undone.getTokenMove())));
     assertThat(after.getShardsList()).hasSize(3);
     assertThat(RingCodec.parse(after.getRing()).counts()).isEqualTo(Map.of(1, 128, 2, 128));
+  }
+
+  private static ChangeRingRequest undo(long startedMillis) {
+    return ChangeRingRequest.newBuilder()
+        .setUndo(UndoRingChange.newBuilder().setStartedMillis(startedMillis))
+        .build();
+  }
+
+  @Test
+  void aRepeatedUndoChangesNothingEvenAfterAPause() {
+    ClusterState finalized = state().toBuilder().setLevel(Finalization.AFTER).build();
+    var remove =
+        ChangeRingRequest.newBuilder().setRemoveShard(RemoveShard.newBuilder().setShard(2)).build();
+    ClusterState removing = planned(finalized, remove);
+    assertThat(RingChanges.describe(removing.getRingChange()))
+        .isEqualTo("removing s2: data moves from s2 to s1");
+
+    ClusterState undone = planned(removing, undo(1_000));
+    ClusterState paused =
+        RingPlans.rebalance(undone, SetRebalanceRequest.newBuilder().setPaused(true).build());
+
+    assertThat(RingChanges.describe(paused.getRingChange()))
+        .isEqualTo("undoing the removal of s2: data moves back from s1 to s2");
+    assertThat(planned(undone, undo(0))).isEqualTo(undone);
+    assertThat(planned(paused, undo(1_000)).getRingChange()).isEqualTo(undone.getRingChange());
+    assertThat(moved(planned(paused, undo(0))).getShardsList()).hasSize(3);
+  }
+
+  @Test
+  void beforeFinalizationAnUndoIsRecognizedWithoutTheNewField() {
+    ClusterState undone = planned(planned(state(), ADD), undo(0));
+
+    assertThat(undone.getRingChange().getUndoing()).isFalse();
+    assertThat(planned(undone, undo(0))).isEqualTo(undone);
+  }
+
+  @Test
+  void anUndoTakesItsOwnThrottleAndLeavesALaterChangeAlone() {
+    ClusterState adding = planned(state(), ADD);
+
+    assertThatThrownBy(() -> planned(adding, undo(999)))
+        .hasMessageContaining("another has begun: adding s3: data moves from s1, s2 to s3");
+    var throttled = undo(1_000).toBuilder().setBytesPerSecond(77).build();
+    assertThat(planned(adding, throttled).getRingChange().getBytesPerSecond()).isEqualTo(77);
   }
 
   @Test

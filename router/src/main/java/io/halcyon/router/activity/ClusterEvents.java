@@ -7,6 +7,7 @@ import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.rpc.state.RingChanges;
 import io.halcyon.rpc.version.ClusterVersions;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -19,6 +20,7 @@ import java.util.stream.Collectors;
 /// previous one. Changes that are reverted between two states are missed. Thread-safe.
 public final class ClusterEvents {
   private final RecentEvents<String> events;
+  private final RouterPresence routers = new RouterPresence();
 
   @GuardedBy("this")
   private ClusterState last = ClusterState.getDefaultInstance();
@@ -29,6 +31,11 @@ public final class ClusterEvents {
 
   public RecentEvents<String> events() {
     return events;
+  }
+
+  /// Returns the arrivals and departures of routers, which the cluster state does not show.
+  public RouterPresence routers() {
+    return routers;
   }
 
   /// Records the changes in a new state. Ignores a state that is not newer than the previous one.
@@ -71,7 +78,9 @@ public final class ClusterEvents {
     if (state.hasRingChange()) {
       facts.put(
           "ring",
-          new Fact("data begins to move between shards", "data has stopped moving between shards"));
+          new Fact(
+              RingChanges.describe(state.getRingChange()),
+              "data has stopped moving between shards"));
     }
     if (ClusterSettings.PAUSED.equals(state.getSettingsOrDefault(ClusterSettings.REBALANCE, ""))) {
       facts.put("paused", new Fact("rebalancing is paused", "rebalancing has resumed"));

@@ -140,6 +140,8 @@ public final class ClusterAdmin {
     reports.forEach((node, report) -> {
       if (report.state() == Future.State.SUCCESS) {
         machines.put(node, report.resultNow().getMachine());
+      } else {
+        response.addSilentNodes(node);
       }
     });
     clock.problem().ifPresent(problem -> response.addClocks(ClockWatch.status(0, problem)));

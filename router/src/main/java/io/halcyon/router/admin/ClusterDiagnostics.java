@@ -48,6 +48,7 @@ public final class ClusterDiagnostics {
   private final IntFunction<List<ReplicaStatus>> byShard;
   private final List<ClockStatus> clocks;
   private final RouterList routers;
+  private final List<Long> silent;
   private final List<Finding> findings = new ArrayList<>();
 
   private ClusterDiagnostics(GetClusterResponse cluster) {
@@ -56,6 +57,7 @@ public final class ClusterDiagnostics {
     this.byShard = ClusterSummary.byShard(replicas);
     this.clocks = cluster.getClocksList();
     this.routers = cluster.getRouters();
+    this.silent = cluster.getSilentNodesList();
   }
 
   /// Returns the findings, the most urgent first; empty if the cluster is healthy. The same problem
@@ -127,6 +129,14 @@ public final class ClusterDiagnostics {
               "joining",
               "if this persists, check its log for what it is waiting for");
       case ACTIVE -> {
+        if (silent.contains(node.getId())) {
+          add(
+              Severity.WARNING,
+              name,
+              "does not answer this router",
+              "check that it runs and that the router can reach it; the cluster marks it as down"
+                  + " only while the system shard has a leader");
+        }
         if (!node.getSlow().isEmpty()) {
           add(
               Severity.WARNING,
@@ -257,14 +267,17 @@ public final class ClusterDiagnostics {
         .collect(Collectors.joining(", "));
   }
 
-  /// Reports replicas that have stopped themselves, or whose node is active but does not respond.
+  /// Reports replicas that have stopped themselves. Those of a node that does not respond are in
+  /// the finding about the node.
   private void problems() {
     Map<String, List<String>> places = new TreeMap<>();
     for (ReplicaStatus replica : replicas) {
       boolean down =
-          state.getNodesList().stream()
-              .anyMatch(n ->
-                  n.getId() == replica.getNode() && n.getLiveness() == NodeRecord.Liveness.DOWN);
+          silent.contains(replica.getNode())
+              || state.getNodesList().stream()
+                  .anyMatch(n ->
+                      n.getId() == replica.getNode()
+                          && n.getLiveness() == NodeRecord.Liveness.DOWN);
       if (!replica.getProblem().isEmpty() && !down) {
         places
             .computeIfAbsent(

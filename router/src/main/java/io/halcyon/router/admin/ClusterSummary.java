@@ -3,6 +3,7 @@ package io.halcyon.router.admin;
 import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.RingRecord;
@@ -36,6 +37,13 @@ public final class ClusterSummary {
         .map(ShardRecord::getReplicasList)
         .filter(all -> all.stream().filter(one -> active.contains(one.getNode())).count() < wanted)
         .count();
+  }
+
+  /// Returns whether a node did not respond although the cluster state has it as active. Only the
+  /// system shard's leader marks nodes as down, so this lasts while that shard has no quorum.
+  public static boolean isSilent(GetClusterResponse cluster, NodeRecord node) {
+    return node.getLiveness() == NodeRecord.Liveness.ACTIVE
+        && cluster.getSilentNodesList().contains(node.getId());
   }
 
   /// Returns a lookup of each shard's replicas.

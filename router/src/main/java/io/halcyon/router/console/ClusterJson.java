@@ -18,6 +18,7 @@ import io.halcyon.router.admin.Finding;
 import io.halcyon.router.admin.ShardingReport;
 import io.halcyon.router.admin.TableMoves;
 import io.halcyon.rpc.state.ColocationUsage;
+import io.halcyon.rpc.state.RingChanges;
 import io.halcyon.rpc.version.Build;
 import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.rpc.version.Upgrade;
@@ -28,15 +29,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
-/// Renders a cluster as JSON for the console: `clusterId`, `ringEpoch`, `findings`, `nodes`,
-/// `shards`, `ring` (entries `[from, to, shard, goal]`, with bounds as fractions from 0 to 1),
-/// `hot` virtual nodes, `colocationGroups`, `events`, `decisions` about splits and merges,
+/// Renders a cluster as JSON for the console: `clusterId`, `ringEpoch`, `health`, `findings`,
+/// `nodes`, `shards`, `ring` (entries `[from, to, shard, goal]`, with bounds as fractions from 0 to
+/// 1), `hot` virtual nodes, `colocationGroups`, `events`, `decisions` about splits and merges,
 /// `tableMoves`, `clusterVersion`, the `releases` of nodes and routers, and `change` while a ring
 /// change is in progress.
 final class ClusterJson {
   private static final int HOT_SHOWN = 8;
 
+  private final GetClusterResponse cluster;
   private final ClusterState state;
   private final List<ReplicaStatus> replicas;
   private final IntFunction<List<ReplicaStatus>> byShard;
@@ -44,6 +47,7 @@ final class ClusterJson {
   private final JsonGenerator json;
 
   private ClusterJson(GetClusterResponse cluster, JsonGenerator json) {
+    this.cluster = cluster;
     this.state = cluster.getState();
     this.replicas = cluster.getReplicasList();
     this.byShard = ClusterSummary.byShard(replicas);
@@ -131,6 +135,7 @@ final class ClusterJson {
   private void write(List<Finding> findings) throws IOException {
     json.writeStringField("clusterId", state.getClusterId());
     json.writeNumberField("ringEpoch", state.getRing().getEpoch());
+    json.writeStringField("health", health(findings));
     json.writeArrayFieldStart("findings");
     for (Finding finding : findings) {
       json.writeStartObject();
@@ -154,6 +159,32 @@ final class ClusterJson {
     ring();
     change();
     hot();
+  }
+
+  private String health(List<Finding> findings) {
+    List<Integer> leaderless =
+        state.getShardsList().stream()
+            .map(ShardRecord::getId)
+            .filter(shard -> leader(shard) == null)
+            .toList();
+    if (leaderless.containsAll(shares.keySet())) {
+      return "unavailable";
+    }
+    if (!leaderless.isEmpty()) {
+      return "partly unavailable";
+    }
+    var worst = findings.stream().map(Finding::severity).min(Comparator.naturalOrder());
+    return switch (worst.orElse(Finding.Severity.NOTICE)) {
+      case CRITICAL -> "needs urgent attention";
+      case WARNING -> "needs attention";
+      case NOTICE -> "healthy";
+    };
+  }
+
+  private @Nullable ReplicaStatus leader(int shard) {
+    return ClusterSummary.leader(
+        byShard.apply(shard).stream().filter(replica -> replica.getProblem().isEmpty()).toList(),
+        shard);
   }
 
   private void hot() throws IOException {
@@ -191,7 +222,9 @@ final class ClusterJson {
     json.writeNumberField("id", node.getId());
     json.writeStringField("state", name(node));
     json.writeStringField("address", node.getRpcAddress());
-    json.writeNumberField("bytes", own.stream().mapToLong(ReplicaStatus::getStoreBytes).sum());
+    if (!cluster.getSilentNodesList().contains(node.getId())) {
+      json.writeNumberField("bytes", own.stream().mapToLong(ReplicaStatus::getStoreBytes).sum());
+    }
     json.writeObjectFieldStart("labels");
     for (Map.Entry<String, String> label : node.getLabelsMap().entrySet()) {
       json.writeStringField(label.getKey(), label.getValue());
@@ -214,7 +247,10 @@ final class ClusterJson {
     return replica.getLeaderNode() == replica.getNode();
   }
 
-  private static String name(NodeRecord node) {
+  private String name(NodeRecord node) {
+    if (ClusterSummary.isSilent(cluster, node)) {
+      return "no answer";
+    }
     if (node.getLiveness() == NodeRecord.Liveness.ACTIVE && node.getDecommissioning()) {
       return "decommissioning";
     }
@@ -225,7 +261,7 @@ final class ClusterJson {
 
   private void shard(ShardRecord shard) throws IOException {
     List<ReplicaStatus> own = byShard.apply(shard.getId());
-    ReplicaStatus leader = ClusterSummary.leader(own, shard.getId());
+    ReplicaStatus leader = leader(shard.getId());
     long behind =
         leader == null
             ? 0
@@ -273,15 +309,15 @@ final class ClusterJson {
       return;
     }
     RingChange change = state.getRingChange();
-    int left = 0;
-    for (int i = 0; i < state.getRing().getShardsCount(); i++) {
-      left += state.getRing().getShards(i) == change.getGoal().getShards(i) ? 0 : 1;
-    }
+    int left = RingChanges.vnodesLeft(state);
     json.writeObjectFieldStart("change");
-    json.writeNumberField("vnodes", change.getVnodes());
+    json.writeStringField("what", RingChanges.describe(change));
+    json.writeBooleanField("undoing", RingChanges.isUndo(change));
+    json.writeNumberField("vnodes", Math.max(left, change.getVnodes()));
     json.writeNumberField("vnodesLeft", left);
     json.writeNumberField("bytes", change.getBytes() + state.getTokenMove().getBytes());
     json.writeNumberField("startedMillis", change.getStartedMillis());
+    json.writeNumberField("elapsedMillis", cluster.getNowMillis() - change.getStartedMillis());
     json.writeBooleanField("paused", paused && !change.getDespitePause());
     json.writeEndObject();
   }

@@ -8,15 +8,19 @@ import io.halcyon.proto.internal.v1.RouterQuestion.GetConsoleReport;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.router.peers.PeerRouters;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Collects the metric histories of all processes and the activity of all routers. Thread-safe;
@@ -66,17 +70,26 @@ public final class ClusterReports {
   }
 
   /// Returns the document of [HistoryJson].
-  synchronized String historyJson(long nowMillis) {
+  ///
+  /// @param isReplaced tests whether another router has taken the place of the one with an id
+  synchronized String historyJson(long nowMillis, LongPredicate isReplaced) {
     Map<NodeRecord, Future<MetricHistory>> replies = new LinkedHashMap<>();
     Reports gathered;
     try (ExecutorService tasks = Executors.newVirtualThreadPerTaskExecutor()) {
       for (NodeRecord node : state.get().getNodesList()) {
-        replies.put(node, tasks.submit(() -> nodes.apply(node.getRpcAddress())));
+        if (ClusterVersions.mayRun(node)) {
+          replies.put(node, tasks.submit(() -> nodes.apply(node.getRpcAddress())));
+        }
       }
       gathered = queryRouters(GetConsoleReport.newBuilder().setHistory(true).build());
     }
     processes.values().forEach(process -> process.beginRound(nowMillis));
     processes.values().removeIf(process -> process.latest() == null);
+    Set<ProcessKey> members =
+        replies.keySet().stream()
+            .map(node -> new ProcessKey(node.getId(), 0, node.getRpcAddress()))
+            .collect(Collectors.toSet());
+    processes.keySet().removeIf(key -> key.node() != 0 && !members.contains(key));
     replies.forEach((node, reply) -> {
       ProcessHistory process = process(node.getId(), 0, node.getRpcAddress());
       if (reply.state() == Future.State.SUCCESS) {
@@ -87,7 +100,14 @@ public final class ClusterReports {
       process(0, report.getRouter().getId(), report.getRouter().getAddress())
           .onResponse(report.getHistory());
     }
-    return HistoryJson.of(List.copyOf(processes.values()), gathered.warnings(), nowMillis);
+    // A replaced router's past load still counts.
+    List<ProcessHistory> listed =
+        processes.entrySet().stream()
+            .filter(each ->
+                each.getValue().response() != null || !isReplaced.test(each.getKey().router()))
+            .map(Map.Entry::getValue)
+            .toList();
+    return HistoryJson.of(List.copyOf(processes.values()), listed, gathered.warnings(), nowMillis);
   }
 
   private ProcessHistory process(long node, long router, String address) {

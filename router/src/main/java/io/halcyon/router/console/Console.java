@@ -10,6 +10,7 @@ import io.halcyon.proto.v1.UndoRingChange;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.RequestCategory;
 import io.halcyon.router.activity.ClusterEvents;
+import io.halcyon.router.activity.RouterPresence;
 import io.halcyon.router.admin.ClusterAdmin;
 import io.halcyon.router.admin.Finding;
 import io.halcyon.router.admin.TableMoves;
@@ -23,11 +24,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the console: `/` and the documents that it fetches. The overview is read-only and has no
@@ -37,6 +40,7 @@ public final class Console {
   private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration SHORT_LIFETIME = Duration.ofSeconds(1);
   private static final Duration LONG_LIFETIME = Duration.ofSeconds(3);
+  private static final Duration MISSING_ROUTER_WARNING = Duration.ofMinutes(10);
   private static final String TABLES = "/tables.json";
   private static final List<String> SCRIPTS =
       List.of("console.js", "dom.js", "cluster.js", "chart.js", "history.js", "sql.js");
@@ -67,12 +71,12 @@ public final class Console {
     this.overview =
         Map.of(
             "/cluster.json",
+            new CachedPage(clock, SHORT_LIFETIME, () -> clusterJson(events)),
+            "/history.json",
             new CachedPage(
                 clock,
-                SHORT_LIFETIME,
-                () -> clusterJson(TableMoves.withoutNames(admin.clusterWithRouters()), events)),
-            "/history.json",
-            new CachedPage(clock, LONG_LIFETIME, () -> cluster.historyJson(clock.millis())));
+                LONG_LIFETIME,
+                () -> cluster.historyJson(clock.millis(), events.routers()::isReplaced)));
     this.privileged =
         Map.of(
             "/privileged.json", () -> HttpPage.json("true"),
@@ -90,8 +94,13 @@ public final class Console {
             "/jobs.json", new CachedPage(clock, SHORT_LIFETIME, sql::jobs));
   }
 
-  private String clusterJson(GetClusterResponse cluster, ClusterEvents events) {
-    List<Finding> findings =
+  private String clusterJson(ClusterEvents events) {
+    long began = clock.millis();
+    GetClusterResponse cluster = TableMoves.withoutNames(admin.clusterWithRouters());
+    if (cluster.getState().getVersion() > 0) {
+      events.routers().observe(cluster.getRouters().getRoutersList(), began);
+    }
+    List<Finding> checked =
         HealthChecks.run(
             cluster,
             Audience.PUBLIC,
@@ -99,7 +108,24 @@ public final class Console {
                 sqlFindings
                     .computeIfAbsent(check, _ -> new RecentFindings(check, sql::check, clock))
                     .get());
+    List<Finding> findings =
+        Stream.concat(checked.stream(), events.routers().missing().stream().map(this::finding))
+            .sorted(Comparator.comparing(Finding::severity))
+            .toList();
     return ClusterJson.of(cluster, findings, events.events());
+  }
+
+  /// A router that was stopped on purpose looks the same, so the warning soon becomes a notice.
+  private Finding finding(RouterPresence.Missing router) {
+    Duration absence = Duration.ofMillis(clock.millis() - router.lastSeenMillis());
+    return new Finding(
+        absence.compareTo(MISSING_ROUTER_WARNING) < 0
+            ? Finding.Severity.WARNING
+            : Finding.Severity.NOTICE,
+        "router " + router.address(),
+        "has stopped, or reaches no node that answers; last seen %d min ago"
+            .formatted(absence.toMinutes()),
+        "restart it, unless it was stopped on purpose; it is listed for an hour");
   }
 
   /// Adds the pages that need no authentication.
@@ -116,12 +142,23 @@ public final class Console {
   public void addAll(HttpEndpoints.Builder pages) {
     addOverview(pages);
     privileged.forEach(pages::page);
-    var undo = ChangeRingRequest.newBuilder().setUndo(UndoRingChange.getDefaultInstance()).build();
     pages
         .page(TABLES, "database", database -> tables(database).get())
         .action("/rebalance/pause", () -> order(() -> pause(true)))
         .action("/rebalance/resume", () -> order(() -> pause(false)))
-        .action("/rebalance/undo", () -> order(() -> admin.changeRing(undo, ORDER_TIMEOUT)));
+        .action("/rebalance/undo", "started", this::undo);
+  }
+
+  /// @param started identifies the change that the user saw; if empty, any change is undone
+  private HttpPage undo(String started) {
+    if (!started.matches("\\d{0,18}")) {
+      return HttpPage.text(400, "started must be a time in milliseconds\n");
+    }
+    var undo =
+        UndoRingChange.newBuilder()
+            .setStartedMillis(started.isEmpty() ? 0 : Long.parseLong(started));
+    var request = ChangeRingRequest.newBuilder().setUndo(undo).build();
+    return order(() -> admin.changeRing(request, ORDER_TIMEOUT));
   }
 
   private void pause(boolean paused) {

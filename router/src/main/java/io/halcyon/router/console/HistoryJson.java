@@ -37,7 +37,12 @@ final class HistoryJson {
     this.endMillis = sampled - Math.floorMod(sampled, INTERVAL_MILLIS);
   }
 
-  static String of(List<ProcessHistory> processes, List<String> warnings, long nowMillis) {
+  /// @param listed the processes whose resource use is shown
+  static String of(
+      List<ProcessHistory> processes,
+      List<ProcessHistory> listed,
+      List<String> warnings,
+      long nowMillis) {
     var order =
         Comparator.comparing(ProcessHistory::isRouter)
             .thenComparingLong(ProcessHistory::node)
@@ -48,7 +53,7 @@ final class HistoryJson {
       json.writeNumberField("stepMillis", INTERVAL_MILLIS);
       Json.strings(json, "warnings", warnings);
       writer.load();
-      Json.objects(json, "processes", processes.stream().sorted(order).toList(), writer::process);
+      Json.objects(json, "processes", listed.stream().sorted(order).toList(), writer::process);
     });
   }
 

@@ -53,15 +53,20 @@ public final class SqlReports {
   private static final String TABLES_WITH_SIZES =
       "SELECT *, pg_total_relation_size(relid) AS bytes FROM (" + TABLES + ") busiest";
 
-  /// Omits the error message, which can quote a row.
+  /// Omits the error message, which can quote a row. The job of a subscription keeps running while
+  /// an error has stopped the subscription, so the subscription's state is shown.
   private static final String JOBS =
       """
-      SELECT job_id AS id, status, table_name AS "table", user_name AS "user", statement AS sql,
-        rows_done AS rows, fraction_completed AS fraction, error IS NOT NULL AS "hasError",
+      SELECT job_id AS id, table_name AS "table", user_name AS "user", statement AS sql,
+        CASE WHEN status = 'running' AND s.state IN ('stopped', 'retrying') THEN s.state
+          ELSE status END AS status,
+        rows_done AS rows, fraction_completed AS fraction, j.error IS NOT NULL AS "hasError",
+        s.error_code AS "errorCode", s.error_table AS "errorTable",
         date_part('epoch', created) * 1000 AS "createdMillis",
         date_part('epoch', coalesce(finished, now()) - created) * 1000 AS millis,
         count(*) OVER () AS total
-      FROM halcyon_jobs ORDER BY finished IS NULL DESC, job_id DESC LIMIT 200
+      FROM halcyon_jobs j LEFT JOIN halcyon_subscriptions s USING (job_id)
+      ORDER BY finished IS NULL DESC, job_id DESC LIMIT 200
       """;
 
   private final SqlServices services;
@@ -156,6 +161,10 @@ public final class SqlReports {
               case "total" -> {}
               case "sql" ->
                   json.writeStringField("sql", Redaction.of(column.getValue().toString()));
+              case "errorCode" -> {
+                json.writeStringField("errorCode", column.getValue().toString());
+                json.writeStringField("errorName", ErrorNames.of(column.getValue().toString()));
+              }
               default -> json.writeObjectField(column.getKey(), column.getValue());
             }
           }

@@ -1,5 +1,5 @@
 // A line chart over time. Its legend shows the newest values, or those under the pointer.
-import { $, clockTime, dot, drawn, element, parent } from "./dom.js";
+import { $, clockTime, dot, drawn, element, keyed, parent, show } from "./dom.js";
 
 // Leaves a gap for null. A lone value becomes a dot.
 function path(values, top, height) {
@@ -18,7 +18,7 @@ function roundUp(value) {
 // Makes a chart in the element `id`. Returns a function of lines { name, ink, values } and their times.
 export function chart(id, title, format, height = value => value) {
   const plot = drawn("svg", { preserveAspectRatio: "none", role: "img", "aria-label": title });
-  const cursor = drawn("path", { class: "cursor" });
+  const cursor = keyed(drawn("path", { class: "cursor" }), "cursor");
   const legend = parent("div", "legend"), scale = parent("div", "axis"), axis = parent("div", "axis");
   $(id).append(element("h2", title), legend, scale, plot, axis);
   let lines = [], times = [], pointer = null;
@@ -27,9 +27,9 @@ export function chart(id, title, format, height = value => value) {
     if (!times.length) return;
     const at = Math.round((pointer ?? 1) * (times.length - 1));
     cursor.setAttribute("d", pointer == null ? "" : `M${at} 0V100`);
-    legend.replaceChildren(...lines.map(({ name, ink, values }) => parent("span", "",
+    show(legend, ...lines.map(({ name, ink, values }) => parent("span", "",
       ...(name ? [dot(ink), name + " "] : []), element("strong", values[at] == null ? "–" : format(values[at])))));
-    axis.replaceChildren(element("span", clockTime(times[0])),
+    show(axis, element("span", clockTime(times[0])),
       element("strong", pointer == null ? "" : clockTime(times[at])), element("span", clockTime(times.at(-1))));
   }
   plot.onpointermove = event => {
@@ -46,9 +46,9 @@ export function chart(id, title, format, height = value => value) {
     times = newTimes;
     lines = newLines.map(line => ({ ...line, values: line.values.slice(-times.length) }));
     const top = roundUp(Math.max(0, ...lines.map(line => Math.max(...line.values))) || 1);
-    scale.textContent = format(top);
+    show(scale, format(top));
     plot.setAttribute("viewBox", `0 0 ${times.length - 1} 100`);
-    plot.replaceChildren(...lines.map(line => drawn("path", { d: path(line.values, top, height), stroke: line.ink })), cursor);
+    show(plot, ...lines.map(line => drawn("path", { d: path(line.values, top, height), stroke: line.ink })), cursor);
     label();
   };
 }

@@ -1,17 +1,16 @@
 // Health, topology and data moves, from cluster.json.
-import { $, clockTime, code, colour, column, dot, drawn, element, numeric, size, table } from "./dom.js";
+import { $, clockTime, code, colour, column, dot, drawn, element, keyed, numeric, request, show, size, table } from "./dom.js";
 
-function findings(list) {
-  const worst = list.some(f => f.severity === "CRITICAL") ? "bad" : list.some(f => f.severity === "WARNING") ? "warn" : "good";
-  $("health").className = "pill " + worst;
-  $("health").textContent = { bad: "partly unavailable", warn: "needs attention", good: "healthy" }[worst];
+function findings({ health, findings: list }) {
+  $("health").className = "pill " + ({ healthy: "good", "needs attention": "warn" }[health] ?? "bad");
+  show($("health"), health);
   const rows = list.map(f => {
-    const row = element("li");
+    const row = keyed(element("li"), f.where);
     const kind = { CRITICAL: "bad", WARNING: "warn", NOTICE: "soft" }[f.severity];
     row.append(element("strong", f.where + ": ", { class: kind }), f.what, element("div", f.advice, { class: "soft" }));
     return row;
   });
-  $("findings").replaceChildren(...(rows.length ? rows : [element("li", "No problems: every node is serving, and every shard has a leader and all its replicas.", { class: "soft" })]));
+  show($("findings"), ...(rows.length ? rows : [element("li", "No problems: every node is serving, and every shard has a leader and all its replicas.", { class: "soft" })]));
 }
 
 function point(fraction, radius) {
@@ -44,28 +43,28 @@ function ring(cluster) {
     }
     at += shard.share;
   }
-  $("ring").replaceChildren(...arcs,
+  show($("ring"), ...arcs,
     drawn("text", { y: 2, "font-size": 24, "font-weight": 600 }, owners.length),
     drawn("text", { y: 17, "font-size": 10 }, owners.length === 1 ? "shard" : "shards"),
     drawn("text", { y: 31, "font-size": 8.5, opacity: .7 }, `epoch ${cluster.ringEpoch}`));
 }
 
 function shards(cluster) {
-  $("shards").replaceChildren(...cluster.shards.map(shard => {
-    const row = element("tr"), name = element("th", null, { scope: "row" });
+  show($("shards"), ...cluster.shards.map(shard => {
+    const row = keyed(element("tr"), shard.id), name = element("th", null, { scope: "row" });
     name.append(dot(colour(shard.id)), `s${shard.id}`);
     row.append(name,
       element("td", shard.id === 0 ? "system" : (100 * shard.share).toFixed(1) + (shard.group ? ` % of placement group ${shard.group}` : " %"), { class: "number" }),
       element("td", shard.leader ? "n" + shard.leader : "none", { class: shard.leader ? "" : "bad" }),
-      element("td", shard.behind.toLocaleString("en"), { class: "number" }),
+      element("td", shard.leader ? shard.behind.toLocaleString("en") : "–", { class: "number" }),
       element("td", size(shard.bytes), { class: "number" }));
     return row;
   }));
 }
 
 function nodes(cluster) {
-  $("nodes").replaceChildren(...cluster.nodes.map(node => {
-    const row = element("tr"), seats = element("td"), place = Object.entries(node.labels).map(([k, v]) => `${k}=${v}`).join(", ");
+  show($("nodes"), ...cluster.nodes.map(node => {
+    const row = keyed(element("tr"), node.id), seats = element("td"), place = Object.entries(node.labels).map(([k, v]) => `${k}=${v}`).join(", ");
     for (const replica of node.replicas) {
       const ink = replica.problem ? "var(--bad)" : colour(replica.shard);
       const seat = element("span", replica.shard, {
@@ -75,9 +74,9 @@ function nodes(cluster) {
       seats.append(seat, " ");
     }
     row.append(element("th", "n" + node.id, { scope: "row" }),
-      element("td", node.state, { class: node.state === "active" ? "good" : node.state === "down" ? "bad" : "warn" }),
+      element("td", node.state, { class: node.state === "active" ? "good" : ["down", "no answer"].includes(node.state) ? "bad" : "warn" }),
       element("td", place || "–"), seats,
-      element("td", size(node.bytes), { class: "number" }),
+      element("td", node.bytes == null ? "–" : size(node.bytes), { class: "number" }),
       element("td", node.address, { class: "soft" }));
     return row;
   }));
@@ -88,61 +87,66 @@ function change(cluster) {
   // An undo runs during a pause, which outlasts it.
   const paused = under ? under.paused : cluster.rebalancingPaused;
   $("change").hidden = !under && !paused;
-  $("change-done").hidden = $("undo").hidden = !under;
-  $("pause").textContent = paused ? "Resume" : "Pause";
+  $("change-done").hidden = !under;
+  $("undo").hidden = !under || under.undoing;
+  show($("pause"), paused ? "Resume" : "Pause");
   $("pause").onclick = () => order(paused ? "resume" : "pause");
-  $("change-title").textContent = under ? "Data is moving between shards" : "Rebalancing is paused";
   if (!under) {
-    $("change-text").textContent = "";
+    show($("change-title"), "Rebalancing is paused");
+    show($("change-text"));
     return;
   }
+  $("undo").onclick = () => confirm(`Undo this change and move its data back?\n${under.what}`) && order(`undo?started=${under.startedMillis}`);
   const done = under.vnodes ? (under.vnodes - under.vnodesLeft) / under.vnodes : 0;
-  const elapsed = (Date.now() - under.startedMillis) / 1000;
   $("change-done").value = done;
-  $("change-text").textContent = `${under.vnodes - under.vnodesLeft} of ${under.vnodes} virtual nodes moved, ${size(under.bytes)} copied`
-    + (under.paused ? "; paused" : done > 0 ? `; about ${Math.ceil(elapsed * (1 - done) / done)} s left` : "");
+  show($("change-title"), under.what[0].toUpperCase() + under.what.slice(1));
+  show($("change-text"), `${under.vnodes - under.vnodesLeft} of ${under.vnodes} virtual nodes moved, ${size(under.bytes)} copied`
+    + (under.paused ? "; paused" : done > 0 ? `; about ${Math.ceil(Math.max(0, under.elapsedMillis) / 1000 * (1 - done) / done)} s left` : ""));
 }
 
+// A failure is shown outside the card, which disappears with the move.
 async function order(what) {
+  let failure = "";
   try {
-    const answer = await fetch("rebalance/" + what, { method: "POST", headers: { "Halcyon-Action": what } });
-    $("ordered").textContent = answer.ok ? "" : await answer.text();
-  } catch (failure) {
-    $("ordered").textContent = `No answer, so it may or may not have happened: ${failure.message}`;
+    const answer = await request("rebalance/" + what, { method: "POST", headers: { "Halcyon-Action": "rebalance" } });
+    if (!answer.ok) failure = await answer.text();
+  } catch ({ message }) {
+    failure = `No answer, so it may or may not have happened: ${message}`;
   }
+  show($("ordered"), failure);
+  $("ordered").hidden = !failure;
 }
-$("undo").onclick = () => confirm("Undo this rebalancing and move its data back?") && order("undo");
 
-const hot = table("hot", [
+const hot = table("hot", ["shard", "token"], [
   column("Shard", "shard", shard => [dot(colour(shard)), `s${shard}`]),
   column("Token", "token", token => element("code", token.slice(0, 6) + "…", { title: token })),
   numeric("Requests/s", "rate"),
   numeric("Share", "share", share => `${Math.round(100 * share)} %`)]);
-const colocationGroups = table("colocation-groups", [
+const colocationGroups = table("colocation-groups", ["group"], [
   column("Group", "group"),
   column("Shard", "shard", shard => [dot(colour(shard)), `s${shard}`]),
   column("Leader", "leader", leader => `n${leader}`),
   numeric("Size", "bytes", size),
   numeric("Requests/s", "rate")]);
-const decisions = table("decisions", [
+const decisions = table("decisions", ["action"], [
   column("When", "atMillis", (at, each) => each.heldBack ? "held back" : new Date(at).toLocaleString(), "soft"),
   column("Change", "action"),
   column("Why", "reason"),
   column("Why not", "heldBack", why => why || "–", "soft")]);
-const releases = table("releases", [
+const releases = table("releases", ["process"], [
   column("Process", "process"),
   column("Release", "release", release => release || "–"),
   column("Commit", "commit", code),
   column("Supported cluster versions", "clusterVersions", versions => versions || "–", "soft")]);
-const events = table("events", [column("When", "atMillis", clockTime, "soft"), column("Event", "what", String, "rest")]);
+const events = table("events", ["atMillis", "what"], [column("When", "atMillis", clockTime, "soft"), column("Event", "what", String, "rest")]);
 
 export function showCluster(cluster) {
-  $("cluster").textContent = cluster.clusterId ? `cluster ${cluster.clusterId}` : "no cluster yet";
-  findings(cluster.findings);
+  show($("cluster"), cluster.clusterId ? `cluster ${cluster.clusterId}` : "no cluster yet");
+  findings(cluster);
   ring(cluster);
   shards(cluster);
   nodes(cluster);
-  $("cluster-version").textContent = cluster.clusterId ? `(cluster version ${cluster.clusterVersion})` : "";
+  show($("cluster-version"), cluster.clusterId ? `(cluster version ${cluster.clusterVersion})` : "");
   releases(cluster.releases, "None.");
   change(cluster);
   hot(cluster.hot, "Too few requests to sample.");

@@ -1,16 +1,18 @@
 // Switches between the pages, and polls the documents that the visible one needs.
 import { showCluster } from "./cluster.js";
-import { $, element } from "./dom.js";
+import { $, element, keyed, request, show } from "./dom.js";
 import { showHistory } from "./history.js";
 import { showActivity, showConnections, showHotKeys, showJobs, showSlots, showStatements, showSubscriptions, showTables } from "./sql.js";
 
-const TIMEOUT_MILLIS = 20e3;
+const LATE_MILLIS = 6e3;
 const links = [...document.querySelectorAll("nav a")];
 let page;
+// The browser forgets a refused password, so polling ends until a reload.
+let refusal;
 
-function showNoCluster() {
+function showNoCluster(status) {
   $("health").className = "pill bad";
-  $("health").textContent = "this router is not responding";
+  show($("health"), status === 401 ? "login refused" : status ? "state unknown" : "this router is not responding");
 }
 function enableControls(enabled) {
   $("pause").disabled = $("undo").disabled = !enabled;
@@ -19,7 +21,7 @@ function enableControls(enabled) {
 // Each is polled independently, so that a slow one delays no other.
 const sources = [
   { path: "cluster.json", seconds: 2, show: showCluster, fail: showNoCluster },
-  { path: "privileged.json", pages: ["overview"], seconds: 10, show: enableControls, fail: () => enableControls(false) },
+  { path: "privileged.json", pages: ["overview"], optional: true, seconds: 10, show: enableControls, fail: () => enableControls(false) },
   { path: "history.json", pages: ["overview", "processes"], seconds: 4, show: showHistory },
   { path: "statements.json", pages: ["statements"], seconds: 4, show: showStatements },
   { path: "cluster-activity.json", pages: ["statements"], seconds: 2, show: showActivity },
@@ -33,11 +35,10 @@ const sources = [
 const isNeeded = source => !source.pages || source.pages.includes(page);
 
 function showPage() {
-  const needed = sources.filter(isNeeded), forbidden = needed.some(source => source.forbidden);
-  const warnings = [...new Set(needed.flatMap(source => source.warnings ?? []))];
-  if ($("warnings").textContent !== warnings.join("")) {
-    $("warnings").replaceChildren(...warnings.map(text => element("p", text, { class: "card warn" })));
-  }
+  const needed = sources.filter(isNeeded), forbidden = Boolean(refusal) || needed.some(source => source.forbidden);
+  if (refusal) showNoCluster(401);
+  const warnings = refusal ? [refusal] : [...new Set(needed.flatMap(source => source.warnings ?? []))];
+  show($("warnings"), ...warnings.map(text => keyed(element("p", text, { class: "card warn" }), text)));
   for (const link of links) {
     const name = link.hash.slice(1);
     link.setAttribute("aria-current", name === page ? "page" : "false");
@@ -46,29 +47,37 @@ function showPage() {
   $("range").hidden = !needed.some(source => source.show === showHistory);
 }
 
+function warning(status, message) {
+  return status === 403 ? message : `This page is out of date: ${status ? message : "the router is not responding."}`;
+}
+
 async function poll(source) {
   clearTimeout(source.timer);
-  if (source.busy || document.hidden || !isNeeded(source)) return;
+  if (refusal || source.busy || document.hidden || !isNeeded(source)) return;
   const url = () => source.path + (source.query?.() ?? ""), asked = url();
   let status = 0, outdated = false;
   source.busy = true;
+  const late = setTimeout(() => {
+    if (!source.failed) source.warnings = ["This page is out of date: the router is slow to respond."];
+    showPage();
+  }, LATE_MILLIS);
   try {
-    const answer = await fetch(asked, { signal: AbortSignal.timeout(TIMEOUT_MILLIS) });
+    const answer = await request(asked);
     status = answer.status;
     if (!answer.ok) throw new Error(await answer.text());
     const report = await answer.json();
     outdated = asked !== url();
     if (!outdated) source.show(report);
     source.warnings = report.warnings;
-    source.forbidden = false;
+    source.failed = source.forbidden = false;
   } catch (failure) {
-    if (source.fail) {
-      source.fail();
-    } else {
-      source.forbidden = status === 401 || status === 403;
-      source.warnings = [source.forbidden ? failure.message : `This page is out of date: ${status ? failure.message : "the router is not responding."}`];
-    }
+    source.fail?.(status);
+    source.failed = true;
+    source.forbidden = !source.optional && status === 403;
+    source.warnings = source.optional ? [] : [warning(status, failure.message)];
+    if (status === 401) refusal ??= `The router refuses your login: ${failure.message.trim()}. Reload the page to log in again.`;
   }
+  clearTimeout(late);
   source.busy = false;
   source.timer = setTimeout(poll, outdated ? 0 : source.seconds * 1000, source);
   showPage();

@@ -1,6 +1,10 @@
 // Builds elements and formats values. Text enters the page only as text nodes and attribute values.
 export const $ = id => document.getElementById(id);
 
+// With this header a refused login is reported, where the browser would otherwise wait for a password.
+export const request = (url, options) =>
+  fetch(url, { ...options, headers: { "X-Requested-With": "fetch", ...options?.headers }, signal: AbortSignal.timeout(20e3) });
+
 export function element(name, text, attributes) {
   const made = document.createElement(name);
   if (text != null) made.textContent = text;
@@ -41,25 +45,72 @@ export function parent(name, kind, ...content) {
   return made;
 }
 
-// A column shows show(row[key], row), or a dash without a value, and sorts by row[key].
-export const column = (title, key, show = value => value, kind = "") => ({ title, key, show, kind });
-export const numeric = (title, key, show = count) => column(title, key, show, "number");
+// Marks a node, so that show() recognizes it wherever it moves among its siblings.
+export const keyed = (node, key) => Object.assign(node, { key });
+
+// Replaces only the words that differ, so that a selection of the others stays.
+function updateText(node, text) {
+  const old = node.data.split(/(?<=\s)|(?=\s)/);
+  let at = 0;
+  text.split(/(?<=\s)|(?=\s)/).forEach((word, i) => {
+    if (word !== old[i]) node.replaceData(at, old[i]?.length ?? 0, word);
+    at += word.length;
+  });
+  node.deleteData(at, node.length);
+}
+
+function update(node, model) {
+  if (node instanceof Text) return node.data === model.data || updateText(node, model.data);
+  node.getAttributeNames().filter(name => !model.hasAttribute(name)).forEach(name => node.removeAttribute(name));
+  for (const { name, value } of model.attributes) if (node.getAttribute(name) !== value) node.setAttribute(name, value);
+  show(node, ...model.childNodes);
+}
+
+// Makes the children of `target` equal to `content`. It keeps the nodes that it can, and with them the selection and
+// scroll positions. Listeners of `content` are not copied.
+export function show(target, ...content) {
+  const identity = node => `${node.nodeName} ${node.key}`, old = Map.groupBy([...target.childNodes], identity);
+  const wanted = content.map(each => {
+    const model = each instanceof Node ? each : new Text(each), kept = old.get(identity(model))?.shift();
+    if (kept && kept !== model) update(kept, model);
+    return kept ?? model;
+  });
+  old.forEach(unused => unused.forEach(node => node.remove()));
+  let next = target.firstChild;
+  for (const node of wanted) {
+    // A move would clear the selection, so the other nodes move around a selected one.
+    const stays = node === next || (next && node.parentNode === target && getSelection().containsNode(node, true)
+      && next.compareDocumentPosition(node) & Node.DOCUMENT_POSITION_FOLLOWING);
+    if (stays) {
+      next = node.nextSibling;
+    } else {
+      const scrolled = [...node.querySelectorAll?.(".clipped") ?? []].map(box => [box, box.scrollTop]);
+      target.insertBefore(node, next);
+      scrolled.forEach(([box, top]) => box.scrollTop = top);
+    }
+  }
+}
+
+// A column shows format(row[key], row), or a dash without a value, and sorts by row[key].
+export const column = (title, key, format = value => value, kind = "") => ({ title, key, format, kind });
+export const numeric = (title, key, format = count) => column(title, key, format, "number");
 
 function compare(a, b) {
   return typeof a === "string" ? a.localeCompare(b, "en", { numeric: true }) : (a ?? -1) - (b ?? -1);
 }
 
-// Makes a sortable table in the element `id`. Returns a function of its rows and the text for none.
-export function table(id, columns) {
+// Makes a sortable table in the element `id`, whose rows are identified by the fields `identity`. Returns a function of
+// its rows and the text for none.
+export function table(id, identity, columns) {
   const body = element("tbody");
   let rows = [], none = "Loading …", sorted = null, direction = 1, shown = "";
 
   function draw() {
     const ordered = sorted ? [...rows].sort((a, b) => direction * compare(a[sorted.key], b[sorted.key])) : rows;
-    const lines = ordered.map(row => parent("tr", "", ...columns.map(({ key, show, kind }) =>
-      parent("td", kind, ...[row[key] == null ? "–" : show(row[key], row)].flat()))));
+    const lines = ordered.map(row => keyed(parent("tr", "", ...columns.map(({ key, format, kind }) =>
+      parent("td", kind, ...[row[key] == null ? "–" : format(row[key], row)].flat()))), JSON.stringify(identity.map(key => row[key]))));
     if (!lines.length) lines.push(parent("tr", "", element("td", none, { class: "soft none", colspan: columns.length })));
-    body.replaceChildren(...lines);
+    show(body, ...lines);
   }
 
   const headings = columns.map(each => {
@@ -77,9 +128,8 @@ export function table(id, columns) {
   draw();
 
   return (newRows, newNone) => {
-    const content = JSON.stringify([newRows, newNone]), selection = getSelection();
-    // Redrawing would clear the text that the user is about to copy.
-    if (content === shown || (!selection.isCollapsed && body.contains(selection.anchorNode))) return;
+    const content = JSON.stringify([newRows, newNone]);
+    if (content === shown) return;
     [rows, none, shown] = [newRows, newNone, content];
     draw();
   };

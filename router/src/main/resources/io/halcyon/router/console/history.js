@@ -17,7 +17,7 @@ const resources = Object.entries({
   heapMiB: chart("heap-chart", "Java heap", mebibytes),
   diskFreeMiB: chart("disk-chart", "Free disk", mebibytes),
 });
-const processes = table("process-list", [
+const processes = table("process-list", ["name", "address"], [
   column("Process", "name", (name, row) => [dot(row.ink), name]),
   column("Address", "address", String, "soft"),
   column("State", "answered", up => element("span", up ? "up" : "no answer", { class: up ? "good" : "bad" })),

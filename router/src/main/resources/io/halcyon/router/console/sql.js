@@ -1,23 +1,23 @@
 // Statements, connections, tables, jobs and replication: the pages for superusers.
-import { $, clockTime, code, column, count, duration, element, note, numeric, parent, size, table } from "./dom.js";
+import { $, clockTime, code, column, count, duration, element, note, numeric, parent, show, size, table } from "./dom.js";
 
 const SQL = column("Statement", "sql", text => parent("div", "clipped", code(text)), "wide");
 const name = (title, key, detail) => column(title, key, (value, row) =>
   [element("span", value || "–", { title: value }), note(row[detail] ?? "")], "name");
 
 // A table of the first rows of a longer list. `which` says how the server chose them.
-function listing(id, which, none, columns) {
-  const draw = table(id, columns), footer = note("");
+function listing(id, identity, which, none, columns) {
+  const draw = table(id, identity, columns), footer = note("");
   $(id).after(footer);
   return ({ rows, total }) => {
     draw(rows, none);
-    footer.textContent = total > rows.length ? `${count(rows.length)} of ${count(total)} are shown: ${which}.` : "";
+    show(footer, total > rows.length ? `${count(rows.length)} of ${count(total)} are shown: ${which}.` : "");
   };
 }
 
 // ---- statements
 
-export const showStatements = listing("statement-list", "those with the most total time", "No statements yet.", [
+export const showStatements = listing("statement-list", ["sql", "user", "database"], "those with the most total time", "No statements yet.", [
   SQL, name("User, database", "user", "database"), numeric("Calls", "calls"),
   numeric("Total", "totalMillis", duration), numeric("Mean", "meanMillis", duration), numeric("Max", "maxMillis", duration),
   numeric("Rows", "rows"), numeric("Retries", "retries"), numeric("Shards/call", "fanOut")]);
@@ -28,9 +28,9 @@ function breakdown(total, { millis }) {
   return [parent("div", "bar", ...parts), note(phases.map(([phase, ms]) => `${phase} ${duration(ms)}`).join(" · "))];
 }
 const TIMED = [name("User, router", "user", "router"), SQL, numeric("Time", "total", duration), column("Time breakdown", "total", breakdown)];
-const running = table("running", [column("Phase", "phase"), ...TIMED]);
-const slow = table("slow", [column("Ended", "atMillis", clockTime, "soft"), ...TIMED]);
-const conflicts = table("conflicts", [
+const running = table("running", ["router", "session"], [column("Phase", "phase"), ...TIMED]);
+const slow = table("slow", ["router", "session", "atMillis"], [column("Ended", "atMillis", clockTime, "soft"), ...TIMED]);
+const conflicts = table("conflicts", ["router", "atMillis", "key"], [
   column("When", "atMillis", clockTime, "soft"), name("Cause, router", "cause", "router"), column("Key", "key", code, "wide"),
   numeric("Waited", "waitedMillis", duration),
   column("Other transaction", "other", other => element("code", other || "–", { title: "For: halcyon admin txn show" }), "name token"),
@@ -57,9 +57,9 @@ function state(text, row) {
 }
 const WHO = name("User, database", "user", "database"), CLIENT = name("Application, client", "application", "client");
 const DOING = [column("State", "state", state, "state"), numeric("For", "stateMillis", duration), numeric("Transaction", "transactionMillis", duration), SQL];
-const connections = listing("connection-list", "blocking, blocked and active ones first", "No SQL connections.",
+const connections = listing("connection-list", ["pid"], "blocking, blocked and active ones first", "No SQL connections.",
   [name("PID, router", "pid", "router"), WHO, CLIENT, ...DOING]);
-const chains = table("lock-chains", [
+const chains = table("lock-chains", ["pid"], [
   column("PID", "position", (_, { pid, depth }) => element("span", depth ? `└ ${pid}` : pid, { style: `padding-left:${Math.min(depth, 6) * 12}px` })),
   WHO, CLIENT, ...DOING]);
 
@@ -84,12 +84,12 @@ export function showConnections(report) {
 
 // ---- tables and jobs
 
-const tables = listing("table-list", "those with the most rows read and written", "This database has no tables.", [
+const tables = listing("table-list", ["relid"], "those with the most rows read and written", "This database has no tables.", [
   column("Table", "name", (text, row) => [element("span", row.schema + ".", { class: "soft" }), text], "wide"),
   column("Placement", "placement", (text, row) => row.moveReason ? [text, element("span", ` (${row.moveReason})`, { class: "soft" })] : text),
   numeric("Size", "bytes", size), numeric("Estimated rows", "rows"), numeric("Full scans", "seqScans"), numeric("Index scans", "indexScans"),
   numeric("Rows read", "read"), numeric("Inserted", "inserted"), numeric("Updated", "updated"), numeric("Deleted", "deleted")]);
-const hotKeys = table("hot-keys", [
+const hotKeys = table("hot-keys", ["key"], [
   column("Key", "key", code, "wide"), column("Shard", "shard", shard => `s${shard}`), numeric("Requests/s", "rate")]);
 
 export function showTables(report) {
@@ -102,12 +102,17 @@ export function showTables(report) {
 }
 export const showHotKeys = report => hotKeys(report.rows, "Too few requests to sample.");
 
+// The message itself can quote a row, so only the view `source` has it.
+const trouble = ({ errorName, errorTable }, source) =>
+  `${errorName ?? "an error"}${errorTable ? ` in ${errorTable}` : ""}; ${source} has the message`;
+
 function status(text, job) {
-  const kind = { succeeded: "good", failed: "bad", paused: "warn", canceled: "soft" }[text] ?? "";
-  return [element("span", text, { class: kind }), note(job.hasError && text !== "canceled" ? "SHOW JOBS has the error" : "")];
+  const kind = { succeeded: "good", failed: "bad", stopped: "bad", retrying: "warn", paused: "warn", canceled: "soft" }[text] ?? "";
+  const troubled = (job.hasError || job.errorName) && text !== "canceled";
+  return [element("span", text, { class: kind }), note(troubled ? trouble(job, job.hasError ? "SHOW JOBS" : "halcyon_subscriptions") : "")];
 }
-export const showJobs = listing("job-list", "unfinished and recent ones", "No schema change jobs in the last week.", [
-  column("Job", "id"), column("Status", "status", status), name("Table, user", "table", "user"), SQL,
+export const showJobs = listing("job-list", ["id"], "unfinished and recent ones", "No jobs in the last week.", [
+  column("Job", "id"), column("Status", "status", status, "state"), name("Table, user", "table", "user"), SQL,
   column("Progress", "fraction", value => element("progress", null, { value, title: `${Math.round(100 * value)} %` })),
   numeric("Rows", "rows"), column("Started", "createdMillis", at => new Date(at).toLocaleString(), "soft"), numeric("Time", "millis", duration)]);
 
@@ -115,12 +120,11 @@ export const showJobs = listing("job-list", "unfinished and recent ones", "No sc
 
 const seconds = value => duration(1000 * Math.max(0, value));
 
-function subscriptionState(text, { errorCode, errorTable }) {
-  const kind = { following: "good", stopped: "bad", retrying: "warn", disabled: errorCode ? "bad" : "soft" }[text] ?? "";
-  const error = errorCode ? `${errorCode}${errorTable ? ` in ${errorTable}` : ""}; halcyon_subscriptions has the error` : "";
-  return [element("span", text, { class: kind }), note(error)];
+function subscriptionState(text, row) {
+  const kind = { following: "good", stopped: "bad", retrying: "warn", disabled: row.errorName ? "bad" : "soft" }[text] ?? "";
+  return [element("span", text, { class: kind }), note(row.errorName ? trouble(row, "halcyon_subscriptions") : "")];
 }
-export const showSubscriptions = listing("subscription-list", "the first by database and name", "No subscriptions.", [
+export const showSubscriptions = listing("subscription-list", ["name", "database"], "the first by database and name", "No subscriptions.", [
   name("Subscription, database", "name", "database"), column("State", "state", subscriptionState, "wide"),
   numeric("Lag", "lagSeconds", seconds), numeric("Tables copied", "tablesCopied", (copied, row) => `${count(copied)} of ${count(row.tables)}`),
   numeric("Transactions", "transactions")]);
@@ -129,6 +133,6 @@ function slotState(status, { active }) {
   const [text, kind] = status === "lost" ? ["lost", "bad"] : active ? ["active", "good"] : ["no reader", "warn"];
   return element("span", text, { class: kind });
 }
-export const showSlots = listing("slot-list", "the first by database and name", "No replication slots.", [
+export const showSlots = listing("slot-list", ["name"], "the first by database and name", "No replication slots.", [
   name("Slot, database", "name", "database"), column("State", "status", slotState, "wide"),
   numeric("Lag and held history", "lagSeconds", seconds), numeric("Lost in", "secondsLeft", seconds)]);

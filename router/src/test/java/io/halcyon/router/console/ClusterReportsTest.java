@@ -83,7 +83,7 @@ class ClusterReportsTest {
   }
 
   private JsonNode history(long nowMillis) throws IOException {
-    return new ObjectMapper().readTree(reports.historyJson(nowMillis));
+    return new ObjectMapper().readTree(reports.historyJson(nowMillis, _ -> false));
   }
 
   private static List<Double> series(JsonNode history, String pointer) {
@@ -122,6 +122,18 @@ class ClusterReportsTest {
     assertThat(soon.at("/processes/0/cpuCores/708").isNull()).isTrue();
     assertThat(history(NOW + HOUR + 1).findValuesAsText("address"))
         .containsExactly("node:1", "router:1");
+  }
+
+  @Test
+  void aReplacedRouterAndAMovedNodeLeaveNoRowButThePastLoadStays() throws IOException {
+    var _ = history(NOW);
+    down = true;
+    state.getNodesBuilder(0).setRpcAddress("node:2");
+
+    JsonNode later = new ObjectMapper().readTree(reports.historyJson(NOW, id -> id == 2));
+
+    assertThat(later.findValuesAsText("address")).containsExactly("node:2", "router:1");
+    assertThat(series(later, "/load/requests")).containsOnly(100.0);
   }
 
   @Test

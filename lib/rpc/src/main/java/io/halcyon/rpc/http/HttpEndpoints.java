@@ -55,6 +55,10 @@ public final class HttpEndpoints implements AutoCloseable {
   /// A cross-site page cannot make a browser send this header, which prevents request forgery.
   private static final String ACTION_HEADER = "Halcyon-Action";
 
+  /// Marks the request of a script. It gets no challenge, because the browser would keep the
+  /// response from the script while it prompts for a password.
+  private static final String SCRIPT_HEADER = "X-Requested-With";
+
   /// Authorizes requests; may block.
   public interface Gate {
     /// Returns the response for a rejected request; empty if the request is allowed. Status 401
@@ -179,7 +183,7 @@ public final class HttpEndpoints implements AutoCloseable {
       exchange.getResponseHeaders().set("X-Frame-Options", "DENY");
       exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
       exchange.getResponseHeaders().set("Cache-Control", "no-store");
-      if (page.status() == 401) {
+      if (page.status() == 401 && !exchange.getRequestHeaders().containsKey(SCRIPT_HEADER)) {
         exchange
             .getResponseHeaders()
             .set("WWW-Authenticate", "Basic realm=\"Halcyon\", charset=\"UTF-8\"");
@@ -272,6 +276,12 @@ public final class HttpEndpoints implements AutoCloseable {
     /// `Halcyon-Action` header.
     public Builder action(String path, Supplier<HttpPage> action) {
       actions.put(path, uri -> action.get());
+      return this;
+    }
+
+    /// Serves an action that takes one query parameter, which is empty if the request has none.
+    public Builder action(String path, String parameter, Function<String, HttpPage> action) {
+      actions.put(path, uri -> action.apply(parameter(uri, parameter)));
       return this;
     }
 

@@ -54,7 +54,7 @@ public record ClusterVersions(int oldest, int newest) {
   }
 
   /// Returns whether a node runs, or is expected to run again.
-  static boolean mayRun(NodeRecord node) {
+  public static boolean mayRun(NodeRecord node) {
     return !node.getDecommissioning() || node.getLiveness() != NodeRecord.Liveness.DOWN;
   }
 

@@ -22,10 +22,20 @@ import org.openqa.selenium.chrome.ChromeOptions;
 final class ConsoleBrowser implements AutoCloseable {
   private final ChromeDriver driver = start();
 
+  /// Logs in as a user does, so that the browser itself keeps the password.
+  void logIn(String url, String login) {
+    open(url.replace("://", "://" + login + "@"), Map.of());
+    driver.get("about:blank");
+    driver.get(url);
+  }
+
   void open(String url, String authorization) {
+    open(url, Map.of("Authorization", authorization));
+  }
+
+  private void open(String url, Map<String, String> headers) {
     driver.executeCdpCommand("Network.enable", Map.of());
-    driver.executeCdpCommand(
-        "Network.setExtraHTTPHeaders", Map.of("headers", Map.of("Authorization", authorization)));
+    driver.executeCdpCommand("Network.setExtraHTTPHeaders", Map.of("headers", headers));
     driver.get(url);
   }
 
@@ -39,6 +49,37 @@ final class ConsoleBrowser implements AutoCloseable {
 
   void confirm() {
     driver.switchTo().alert().accept();
+  }
+
+  /// Runs the body of a function in the page, and returns its result as text.
+  String script(String body, Object... arguments) {
+    return String.valueOf(driver.executeScript(body, arguments));
+  }
+
+  /// Selects the first occurrence of a text in an element.
+  void select(String id, String text) {
+    var _ =
+        script(
+            """
+            const [id, text] = arguments;
+            const nodes = document.createTreeWalker(document.getElementById(id), NodeFilter.SHOW_TEXT);
+            while (nodes.nextNode() && !nodes.currentNode.data.includes(text));
+            const node = nodes.currentNode, at = node.data.indexOf(text);
+            getSelection().setBaseAndExtent(node, at, node, at + text.length);
+            """,
+            id,
+            text);
+    assertThat(selection()).isEqualTo(text);
+  }
+
+  String selection() {
+    return script("return getSelection().toString()");
+  }
+
+  /// Waits until a poll has changed the element's text.
+  void awaitChange(String id) {
+    String before = visibleText(id);
+    Eventually.holds("a change of " + id, () -> !visibleText(id).equals(before));
   }
 
   int count(String selector) {

@@ -3,10 +3,14 @@ package io.halcyon.integration.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.cli.Run;
+import io.halcyon.client.Scan;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlOptions;
 import io.halcyon.client.SqlSession;
+import io.halcyon.client.Write;
 import io.halcyon.core.testing.Eventually;
+import io.halcyon.integration.ClusterStates;
 import io.halcyon.integration.PrometheusText;
 import io.halcyon.proto.v1.AddShard;
 import io.halcyon.proto.v1.ChangeRingRequest;
@@ -136,7 +140,13 @@ class ConsoleIT {
     }
     assertThat(status(post(plain + "/rebalance/pause", ADMIN).header("Halcyon-Action", "1")))
         .isEqualTo(405);
-    for (String other : List.of("none", basic("halcyon:wrong"), basic("ann:second"))) {
+    for (String other :
+        List.of(
+            "none",
+            basic("halcyon:wrong"),
+            basic("halcyon:"),
+            basic("halcyon:\u00ad"),
+            basic("ann:second"))) {
       assertThat(status(get(guarded + "/activity.json", other))).isEqualTo(401);
       assertThat(status(post(guarded + "/rebalance/pause", other).header("Halcyon-Action", "1")))
           .isEqualTo(401);
@@ -200,7 +210,7 @@ class ConsoleIT {
       browser.awaitText("warnings", "for superusers");
       browser.open(guarded, ADMIN);
       String address;
-      try (Router second = startSecondRouter()) {
+      try (Router second = startSecondRouter(0)) {
         address = second.grpcAddress();
         Eventually.holds("the second router is ready", second::ready);
         seesALockChain(browser, second);
@@ -213,8 +223,10 @@ class ConsoleIT {
         assertThat(browser.count("#cpu-chart path[d^=M][stroke]")).isEqualTo(3);
       }
       browser.awaitText("process-list", address + " no answer");
+      seesARouterDieAndReturn(browser, address);
       assertThat(browser.count("img")).as("elements made of users' text").isZero();
       undoesADataMove(browser);
+      isToldOfAChangedPassword(browser);
     }
   }
 
@@ -245,9 +257,140 @@ class ConsoleIT {
       browser.awaitText(
           "conflicts", "lock not available " + second.grpcAddress() + " accounts(id=4711)");
       assertThat(browser.awaitText("slow", "PASSWORD ?")).doesNotContain("first", "= 4711");
+      keepsASelectionWhileItUpdates(browser, Integer.toString(pid));
       holder.update("ROLLBACK");
       assertThat(waiting.get()).isTrue();
+      browser.awaitText("lock-chains", "No connection is blocked");
+      keepsALongStatementScrolled(browser, holder);
+      browser.show("Statements");
     }
+  }
+
+  private static void keepsASelectionWhileItUpdates(ConsoleBrowser browser, String pid) {
+    browser.show("Overview");
+    browser.awaitText("findings", pid);
+    browser.select("findings", pid);
+    browser.awaitChange("findings");
+    assertThat(browser.selection()).isEqualTo(pid);
+
+    browser.show("Connections");
+    browser.select("lock-chains", pid);
+    browser.awaitChange("lock-chains");
+    assertThat(browser.selection()).isEqualTo(pid);
+  }
+
+  private static void keepsALongStatementScrolled(ConsoleBrowser browser, SqlSession session) {
+    session.query("SELECT 1 AS tall WHERE true" + " AND true IS NOT NULL".repeat(40));
+    browser.awaitText("connection-list", "AS tall");
+    String box =
+        "[...document.querySelectorAll('#connection-list .clipped')].find(e => e.innerText.includes('AS tall'))";
+    assertThat(browser.script(box + ".scrollTop = 20; return " + box + ".scrollTop"))
+        .isEqualTo("20");
+    browser.select("connection-list", "tall");
+    browser.awaitChange("connection-list");
+    // The second click reverses the rows.
+    for (int i = 0; i < 2; i++) {
+      var _ = browser.script("document.querySelector('#connection-list th button').click()");
+      assertThat(browser.script("return " + box + ".scrollTop")).isEqualTo("20");
+      assertThat(browser.selection()).isEqualTo("tall");
+    }
+  }
+
+  private static void seesARouterDieAndReturn(ConsoleBrowser browser, String address)
+      throws IOException {
+    browser.show("Overview");
+    browser.awaitText("findings", "router " + address + ": has stopped");
+    browser.awaitText("health", "needs attention");
+    try (Router again = startSecondRouter(URI.create("//" + address).getPort())) {
+      browser.awaitMatch("findings", "^(?!.*has stopped)");
+      browser.show("Processes");
+      browser.awaitMatch("process-list", "^(?!.*no answer).*" + again.grpcAddress() + " up");
+    }
+  }
+
+  private static void isToldOfAChangedPassword(ConsoleBrowser browser) {
+    assertThatThrownBy(() -> cluster.client().sql().update("CREATE USER root PASSWORD '\u00ad'"))
+        .hasMessageContaining("a visible character");
+    cluster.client().sql().update("CREATE USER root SUPERUSER PASSWORD 'old'");
+    browser.logIn(guarded, "root:old");
+    browser.awaitText("nodes", "n1 active");
+    cluster.client().sql().update("ALTER USER root PASSWORD 'new'");
+    browser.awaitText("health", "login refused");
+    browser.awaitMatch("warnings", "password authentication failed for user .root.*Reload");
+    browser.logIn(guarded, "root:new");
+    browser.awaitText("nodes", "n1 active");
+  }
+
+  @Test
+  @Tag("environment")
+  void withoutAQuorumNoDeadNodeIsActiveAndNothingIsAvailable() throws Exception {
+    try (var three = Halcyon.cluster(3).shards(1).start();
+        ConsoleBrowser browser = new ConsoleBrowser()) {
+      browser.open("http://" + three.routerHttpAddress(), "none");
+      browser.awaitText("health", "healthy");
+      three.node(2).kill();
+      three.node(3).kill();
+      browser.awaitMatch("health", "^unavailable");
+      browser.awaitMatch("nodes", "n1 .* n2 (no answer|down) .* n3 (no answer|down)");
+      assertThat(browser.awaitText("findings", "does not answer")).doesNotContain("is replaced");
+      assertThat(halcyon(three.routerAddress(), "admin cluster").out()).contains("no answer");
+
+      three.stopRouter();
+      browser.awaitText("health", "not responding");
+      browser.awaitText("warnings", "This page is out of date");
+    }
+  }
+
+  @Test
+  @Tag("environment")
+  void anUndoIsShownAndHarmlessToRepeatAndFailsTheWaitingCommand() throws Exception {
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor();
+        var plain = Halcyon.cluster(1).shards(2).start();
+        ConsoleBrowser browser = new ConsoleBrowser()) {
+      plain
+          .client()
+          .batch(
+              IntStream.range(0, 2_000)
+                  .mapToObj(i -> Write.put("k" + i, "v".repeat(500)))
+                  .toList());
+      String console = "http://" + plain.routerHttpAddress();
+      var adding =
+          threads.submit(() -> halcyon(plain.routerAddress(), "admin shard add --throttle=40KiB"));
+      ClusterStates.await(plain, state -> state.getRing().getShardsList().contains(3));
+      // Neither the rest of the move nor its undo can finish at this rate.
+      plain
+          .admin()
+          .rebalance(SetRebalanceRequest.newBuilder().setBytesPerSecond(1).build(), PATIENCE);
+      browser.open(console, "none");
+      browser.awaitText("change-title", "Adding s3: data moves from s1, s2 to s3");
+      browser.click("#undo:enabled");
+      browser.confirm();
+
+      String undoing = "Undoing the addition of s3: data moves back from s3 to s1, s2";
+      browser.awaitText("change-title", undoing);
+      assertThat(browser.visibleText("undo")).isEmpty();
+      Run command = adding.get();
+      assertThat(command.code()).isOne();
+      assertThat(command.err()).contains("the change was undone: s3 is not added");
+      assertThat(command.out()).isEmpty();
+
+      browser.click("#pause");
+      browser.awaitText("change-text", "paused");
+      var again = post(console + "/rebalance/undo", "none").header("Halcyon-Action", "1");
+      assertThat(status(again)).isEqualTo(200);
+      browser.awaitMatch("change-text", "^(?!.*paused)");
+      assertThat(browser.visibleText("change-title")).isEqualTo(undoing);
+      plain
+          .admin()
+          .rebalance(SetRebalanceRequest.newBuilder().setBytesPerSecond(0).build(), PATIENCE);
+      browser.awaitText("events", "s3 has ended");
+      assertThat(plain.client().scan(Scan.prefix("k")).toList()).hasSize(2_000);
+      assertThat(status(again)).isEqualTo(409);
+    }
+  }
+
+  private static Run halcyon(String router, String words) {
+    return Run.halcyon(List.of((words + " --router=" + router).split(" ")));
   }
 
   private static void seesStatementsTablesAndJobs(ConsoleBrowser browser) {
@@ -302,8 +445,14 @@ class ConsoleIT {
                 cluster.routerPostgresAddress(),
                 cluster.directory().resolve("certificates/client.halcyon")));
     source.update("INSERT INTO accounts VALUES (4712)");
-    assertThat(browser.awaitText("subscription-list", "stopped 23514 in public.accounts"))
+    assertThat(
+            browser.awaitText(
+                "subscription-list", "stopped check violation (23514) in public.accounts"))
         .doesNotContain("4712");
+    browser.show("Jobs");
+    assertThat(browser.awaitText("job-list", "stopped check violation (23514) in public.accounts"))
+        .doesNotContain("running", "id=4712");
+    browser.show("Replication");
     browser.awaitText("slot-list", "no reader");
     browser.screenshots();
     mirror.update("DROP SUBSCRIPTION \"" + MARKUP + "\"");
@@ -326,7 +475,7 @@ class ConsoleIT {
     var addShard = ChangeRingRequest.newBuilder().setAddShard(AddShard.getDefaultInstance());
     cluster.admin().changeRing(addShard.build(), PATIENCE);
     browser.awaitText("events", "s3 is on n1");
-    browser.awaitText("change-title", "Data is moving");
+    browser.awaitText("change-title", "Adding s3");
     browser.click("#undo");
     browser.confirm();
     browser.awaitText("events", "s3 has ended");
@@ -335,7 +484,7 @@ class ConsoleIT {
     browser.awaitText("events", "rebalancing has resumed");
   }
 
-  private static Router startSecondRouter() throws IOException {
+  private static Router startSecondRouter(int port) throws IOException {
     Path files = cluster.directory().resolve("certificates");
     return Router.start(
         RouterConfig.DEFAULT
@@ -346,7 +495,7 @@ class ConsoleIT {
                     files.resolve("router.key"),
                     false))
             .withContacts(List.of(cluster.node(1).config().rpcListen()))
-            .withListen(new ListenConfig("127.0.0.1", 0, 0, 0)));
+            .withListen(new ListenConfig("127.0.0.1", port, 0, 0)));
   }
 
   private static Connection connect(Router router, String user) throws SQLException {

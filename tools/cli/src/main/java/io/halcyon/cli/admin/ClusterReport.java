@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Prints a cluster's nodes and shards with their status.
@@ -27,10 +28,12 @@ public final class ClusterReport {
   private final List<ReplicaStatus> replicas;
   private final IntFunction<List<ReplicaStatus>> byShard;
   private final Map<Integer, Double> shares;
+  private final Predicate<NodeRecord> silent;
 
   public ClusterReport(GetClusterResponse cluster) {
     this.state = cluster.getState();
     this.replicas = cluster.getReplicasList();
+    this.silent = node -> ClusterSummary.isSilent(cluster, node);
     this.byShard = ClusterSummary.byShard(replicas);
     this.shares = ClusterSummary.tokenFractions(state.getRing());
   }
@@ -97,6 +100,7 @@ public final class ClusterReport {
             .with(
                 "state",
                 node.getLiveness().name().toLowerCase(Locale.ROOT)
+                    + (silent.test(node) ? ", no answer" : "")
                     + (node.getDraining() ? ", draining" : "")
                     + decommissioning(node))
             .with("leads", leads)

@@ -5,9 +5,9 @@ import io.halcyon.cli.output.Row;
 import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.proto.v1.ClusterState;
-import io.halcyon.proto.v1.RingChange;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.TokenMove;
+import io.halcyon.rpc.state.RingChanges;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -18,15 +18,10 @@ import org.jspecify.annotations.Nullable;
 /// @param nowMillis the time from which `eta` is estimated
 record RingReport(ClusterState state, int left, int total, long nowMillis) {
   static RingReport of(ClusterState state, long nowMillis) {
-    if (!state.hasRingChange()) {
-      return new RingReport(state, 0, 0, nowMillis);
-    }
-    RingChange change = state.getRingChange();
-    int left = 0;
-    for (int i = 0; i < state.getRing().getShardsCount(); i++) {
-      left += state.getRing().getShards(i) == change.getGoal().getShards(i) ? 0 : 1;
-    }
-    return new RingReport(state, left, change.getVnodes(), nowMillis);
+    int left = RingChanges.vnodesLeft(state);
+    // A handover that was in flight when an undo began adds to what must move back.
+    return new RingReport(
+        state, left, Math.max(left, state.getRingChange().getVnodes()), nowMillis);
   }
 
   /// Returns whether all moves, splits and cleanups are complete.
@@ -88,7 +83,8 @@ record RingReport(ClusterState state, int left, int total, long nowMillis) {
         .with("from", move.getFrom() == 0 ? null : "s" + move.getFrom())
         .with("to", move.getTo() == 0 ? null : "s" + move.getTo())
         .with("phase", state.hasTokenMove() ? phase(move) : null)
-        .with("waitsForReplicasOf", waiting());
+        .with("waitsForReplicasOf", waiting())
+        .with("undoing", RingChanges.isUndo(state.getRingChange()));
   }
 
   private static String phase(TokenMove move) {
@@ -111,7 +107,8 @@ record RingReport(ClusterState state, int left, int total, long nowMillis) {
     }
     Duration eta = eta();
     TokenMove move = state.getTokenMove();
-    return "virtual nodes moved: "
+    return (state.hasRingChange() ? RingChanges.describe(state.getRingChange()) + "\n" : "")
+        + "virtual nodes moved: "
         + (total - left)
         + " of "
         + total

@@ -25,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -182,9 +183,17 @@ final class ShardCommand implements Runnable {
               .println("rebalancing is paused: waiting for `halcyon admin rebalance resume`");
           terminal.flush();
         }
-        RingReport last = noWait ? null : await(admin, begun.getStateVersion(), progress);
-        boolean settled = last != null && isDone(last, begun.getStateVersion());
+        RingOutcome outcome = new RingOutcome(request.build(), begun);
+        RingReport last = noWait ? null : await(admin, outcome, progress);
         progress.clear();
+        Optional<String> undone = last == null ? Optional.empty() : outcome.undone(last);
+        if (undone.isPresent()) {
+          terminal.err().println("the change was undone: " + undone.get());
+          terminal.flush();
+          return 1;
+        }
+        boolean settled = last != null && outcome.isComplete(last);
+        String added = settled ? " added; " : " is being added; ";
         Row row =
             Row.of("vnodes", begun.getVnodes())
                 .with("shard", begun.getShard() == 0 ? null : "s" + begun.getShard())
@@ -192,7 +201,7 @@ final class ShardCommand implements Runnable {
         new Printer(terminal, options.format())
             .single(
                 row,
-                (begun.getShard() == 0 ? "" : "s" + begun.getShard() + " added; ")
+                (begun.getShard() == 0 ? "" : "s" + begun.getShard() + added)
                     + "virtual nodes "
                     + (settled ? "moved: " : "on their way: ")
                     + begun.getVnodes()
@@ -224,16 +233,13 @@ final class ShardCommand implements Runnable {
       }
     }
 
-    private static boolean isDone(RingReport report, long version) {
-      return report.settled() && report.state().getVersion() >= version;
-    }
-
-    /// Waits until the change is complete or the wait times out, and returns the last status.
-    private RingReport await(AdminConnection admin, long version, Progress progress) {
+    /// Waits until the change is complete or undone, or the wait times out, and returns the last
+    /// status.
+    private RingReport await(AdminConnection admin, RingOutcome outcome, Progress progress) {
       while (true) {
         RingReport report =
             RingReport.of(admin.cluster().getState(), SystemClock.INSTANCE.millis());
-        if (isDone(report, version) || progress.elapsed().compareTo(patience) >= 0) {
+        if (outcome.isDecided(report) || progress.elapsed().compareTo(patience) >= 0) {
           return report;
         }
         progress.at(report.total() - report.left(), report.done());

@@ -3,7 +3,9 @@ package io.halcyon.sql.auth.login;
 import com.ongres.scram.common.ScramFunctions;
 import com.ongres.scram.common.ScramMechanism;
 import com.ongres.scram.common.StringPreparation;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.sql.error.SqlError;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.Optional;
@@ -33,9 +35,24 @@ public final class ScramVerifier {
   }
 
   /// Creates the verifier of a password, with a random salt.
+  ///
+  /// @throws SqlError 22023 if nothing is left of the password after normalization
   public static ScramVerifier of(String password) {
+    if (isEmpty(password)) {
+      throw new SqlError(
+          SqlState.INVALID_PARAMETER_VALUE, "a password must have a visible character");
+    }
     byte[] salt = Randomness.secret(2 * Long.BYTES);
     return of(password, salt, ITERATIONS);
+  }
+
+  /// Normalization removes some characters, such as the soft hyphen.
+  private static boolean isEmpty(String password) {
+    try {
+      return StringPreparation.POSTGRESQL_PREPARATION.normalize(password.toCharArray()).length == 0;
+    } catch (IllegalArgumentException empty) {
+      return true;
+    }
   }
 
   private static ScramVerifier of(String password, byte[] salt, int iterations) {
@@ -86,7 +103,8 @@ public final class ScramVerifier {
 
   /// Returns whether a password is correct. This deliberately takes milliseconds of CPU.
   public boolean matches(String password) {
-    return MessageDigest.isEqual(storedKey, of(password, salt, iterations).storedKey);
+    return !isEmpty(password)
+        && MessageDigest.isEqual(storedKey, of(password, salt, iterations).storedKey);
   }
 
   /// Returns the stored form.
