@@ -6,6 +6,7 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.auth.login.SessionStartup;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.store.JobKind;
 import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.engine.apply.SubscriptionWorker;
 import io.halcyon.sql.engine.catalog.CatalogCache;
@@ -13,6 +14,9 @@ import io.halcyon.sql.engine.catalog.CatalogLeases;
 import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.engine.catalog.SchemaChangeBarrier;
 import io.halcyon.sql.engine.catalog.TableCache;
+import io.halcyon.sql.engine.job.JobRunner;
+import io.halcyon.sql.engine.job.JobRunners;
+import io.halcyon.sql.engine.job.RunningJob;
 import io.halcyon.sql.engine.maintenance.AnalyzeRunner;
 import io.halcyon.sql.engine.maintenance.AutoAnalyzer;
 import io.halcyon.sql.engine.maintenance.BackgroundMaintenance;
@@ -21,8 +25,8 @@ import io.halcyon.sql.engine.maintenance.VectorRetraining;
 import io.halcyon.sql.engine.schemachange.Backfills;
 import io.halcyon.sql.engine.schemachange.IndexRebuilds;
 import io.halcyon.sql.engine.schemachange.JobAttempt;
+import io.halcyon.sql.engine.job.JobLease;
 import io.halcyon.sql.engine.schemachange.JobControl;
-import io.halcyon.sql.engine.schemachange.JobLease;
 import io.halcyon.sql.engine.schemachange.JobSession;
 import io.halcyon.sql.engine.schemachange.Jobs;
 import io.halcyon.sql.engine.schemachange.MoveCutover;
@@ -147,7 +151,7 @@ public final class DistributedSqlEngine implements SqlEngine {
               spreader().onUse();
             });
     this.backfills = new Backfills(storage, catalogs, statistics, clock, memory);
-    this.jobControl = new JobControl(storage);
+    this.jobControl = new JobControl(storage, new JobRunners(storage, config.jobLease()));
     this.rebuilds = new IndexRebuilds(storage, catalogs, clock);
     this.migrated =
         new MigratedIndexes(
@@ -167,8 +171,6 @@ public final class DistributedSqlEngine implements SqlEngine {
             catalogs,
             jobControl,
             this::newJobAttempt,
-            this::runSubscription,
-            config.jobLease(),
             clock,
             () -> {
               maintenance().removeUnusedIfIdle();
@@ -195,6 +197,12 @@ public final class DistributedSqlEngine implements SqlEngine {
             new AutoAnalyzer(
                 catalogs, statistics, modifications, analyzer, () -> routers.getAsInt(), random),
             clock);
+    registerJobRunners(jobControl.runners());
+  }
+
+  /// Registers the kinds of jobs that need only the engine.
+  private void registerJobRunners(JobRunners runners) {
+    runners.register(JobKind.SUBSCRIPTION, JobRunner.releasingLease(this::runSubscription));
   }
 
   /// Tells the engine how many routers share the writes, including this one.
@@ -240,7 +248,7 @@ public final class DistributedSqlEngine implements SqlEngine {
         checkCancelled);
   }
 
-  private void runSubscription(JobLease lease, BooleanSupplier closed) {
+  private void runSubscription(RunningJob<Integer> job) {
     new SubscriptionWorker(
             storage,
             catalogs,
@@ -248,8 +256,7 @@ public final class DistributedSqlEngine implements SqlEngine {
             this::openSession,
             config.subscriber(),
             clock,
-            lease,
-            closed)
+            job)
         .run();
   }
 
@@ -391,6 +398,11 @@ public final class DistributedSqlEngine implements SqlEngine {
   /// Returns the runner of schema change jobs.
   public Jobs jobs() {
     return jobs;
+  }
+
+  /// Returns what submits and controls jobs, and has their runners.
+  public JobControl jobControl() {
+    return jobControl;
   }
 
   /// Returns what spreads colocated tables.

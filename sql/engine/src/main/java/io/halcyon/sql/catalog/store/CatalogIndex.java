@@ -57,6 +57,11 @@ public enum CatalogIndex {
   REFERENCES(41),
   /// See `sql.engine.MigratedIndexes`.
   MIGRATION(42),
+  /// The parts of jobs that all routers share.
+  JOB_PARTS(43),
+  /// The schedules of `pg_cron`, and in the next their runs.
+  CRON_JOBS(44),
+  CRON_RUNS(45),
   /// See {@link ReadVersions}.
   READ_VERSIONS(22);
 

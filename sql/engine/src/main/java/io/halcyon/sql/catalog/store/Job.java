@@ -23,11 +23,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// An online schema change job: the DDL statement, the session that submitted it, and its state
-/// (docs/adr/0050). A subscription has a job too, for as long as it is enabled. Immutable.
+/// A job: the statement, the session that submitted it, and its state (docs/adr/0050). It is an
+/// online schema change unless it has a subscription or a task. Immutable.
 ///
 /// @param table the name of the table whose rows the job processes
 /// @param reach null in jobs that earlier versions stored
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// @param end null until the job has ended
 /// @param subscription the id of the subscription that the job runs; 0 for a schema change
 /// @param move null unless the job spreads a table by itself; its statement is then only shown
+/// @param task null for a schema change or a subscription, whose records the previous release reads
 public record Job(
     int id,
     String statement,
@@ -47,12 +49,43 @@ public record Job(
     int resumed,
     @Nullable End end,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) int subscription,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TableMove move) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TableMove move,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable JobTask task) {
+  /// Returns a job that has no owner yet.
+  public static Job ofSchemaChange(
+      int id,
+      String statement,
+      String table,
+      InvolvedTables reach,
+      Submitter submitter,
+      @Nullable TableMove move) {
+    return new Job(id, statement, table, reach, submitter, State.RUNNING, 0, 0, null, 0, move, null);
+  }
+
   /// Returns a job that has no owner yet.
   static Job ofSubscription(int id, SubscriptionDescriptor subscription, Submitter submitter) {
     String statement = "SUBSCRIPTION " + QuotedName.of(subscription.name());
     return new Job(
-        id, statement, "", null, submitter, State.RUNNING, 0, 0, null, subscription.id(), null);
+        id, statement, "", null, submitter, State.RUNNING, 0, 0, null, subscription.id(), null, null);
+  }
+
+  /// Returns a job that has no owner yet.
+  public static Job ofTask(int id, String statement, Submitter submitter, JobTask task) {
+    return new Job(id, statement, "", null, submitter, State.RUNNING, 0, 0, null, 0, null, task);
+  }
+
+  /// Returns the name of the job's kind.
+  public String kind() {
+    if (task != null) {
+      return task.kind();
+    }
+    return subscription == 0 ? "schema change" : JobKind.SUBSCRIPTION.name();
+  }
+
+  /// Returns the error with which the job ends once it has cleaned up; null unless it is canceling
+  /// or failing.
+  public @Nullable StoredError stopping() {
+    return task == null ? null : task.stopping();
   }
 
   /// The state of a job.
@@ -60,6 +93,10 @@ public record Job(
     RUNNING,
     /// The job processes no new rows, but keeps the processed rows up to date.
     PAUSED,
+    /// The job cleans up, and then is canceled. Only a job with a task has this state or the next.
+    CANCELING,
+    /// The job cleans up, and then has failed.
+    FAILING,
     SUCCEEDED,
     FAILED,
     CANCELED
@@ -122,11 +159,16 @@ public record Job(
     /// @param catalog as the table's database sees it
     /// @param millis the time, in milliseconds since 1970
     public static Submitter ofOwner(TableDescriptor table, CatalogSnapshot catalog, long millis) {
+      return ofRole(catalog.owner(table.id()).name(), catalog.database(), millis);
+    }
+
+    /// Like {@link #ofOwner}, for any role.
+    public static Submitter ofRole(String role, DatabaseDescriptor database, long millis) {
       return new Submitter(
-          catalog.owner(table.id()).name(),
+          role,
           true,
-          catalog.database().name(),
-          catalog.database().id(),
+          database.name(),
+          database.id(),
           List.of(),
           "UTC",
           SessionContext.DateOrder.MDY,
@@ -161,11 +203,13 @@ public record Job(
   /// @param rows the number of rows processed
   /// @param problem null if the job succeeded
   /// @param drawn the last value of each sequence that the job has used, in the order of the draws
+  /// @param progress the last progress of a job with a task
   public record End(
       long timestamp,
       long rows,
       @Nullable StoredError problem,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<DrawnValue> drawn) {
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<DrawnValue> drawn,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable JobProgress progress) {
     public End {
       // The field is absent if there are none.
       drawn = drawn == null ? List.of() : List.copyOf(drawn);
@@ -205,24 +249,38 @@ public record Job(
   }
 
   public Job withState(State newState) {
-    return new Job(
-        id, statement, table, reach, asker, newState, owner, resumed, end, subscription, move);
+    return with(newState, owner, resumed, end, task);
   }
 
   public Job takenOverBy(long newOwner) {
-    int takeovers = owner == 0 ? 0 : resumed + 1;
-    return new Job(
-        id, statement, table, reach, asker, state, newOwner, takeovers, end, subscription, move);
+    return with(state, newOwner, owner == 0 ? 0 : resumed + 1, end, task);
   }
 
-  /// @param problem null if the job succeeded
-  Job ended(long timestamp, long rows, List<DrawnValue> drawn, @Nullable SqlError problem) {
+  /// Returns a job with a task in the state in which it cleans up. The first error stays.
+  public Job stoppingWith(SqlError problem) {
+    if (stopping() != null) {
+      return this;
+    }
+    JobTask stopped = Objects.requireNonNull(task).stoppingWith(StoredError.of(problem));
+    return with(isCancel(problem) ? State.CANCELING : State.FAILING, owner, resumed, end, stopped);
+  }
+
+  Job ended(End how) {
+    StoredError problem = how.problem();
     State last = State.SUCCEEDED;
     if (problem != null) {
-      last = problem.sqlState().equals(SqlState.QUERY_CANCELED) ? State.CANCELED : State.FAILED;
+      last = isCancel(problem.error()) ? State.CANCELED : State.FAILED;
     }
-    End how = new End(timestamp, rows, problem == null ? null : StoredError.of(problem), drawn);
+    return with(last, owner, resumed, how, task == null ? null : task.stoppingWith(null));
+  }
+
+  private static boolean isCancel(SqlError problem) {
+    return problem.sqlState().equals(SqlState.QUERY_CANCELED);
+  }
+
+  private Job with(
+      State newState, long newOwner, int takeovers, @Nullable End how, @Nullable JobTask newTask) {
     return new Job(
-        id, statement, table, reach, asker, last, owner, resumed, how, subscription, move);
+        id, statement, table, reach, asker, newState, newOwner, takeovers, how, subscription, move, newTask);
   }
 }

@@ -11,19 +11,21 @@ import org.jspecify.annotations.Nullable;
 /// @param positions the storage ids of the sequences that the statement creates, which are the same
 ///   for every run
 /// @param checkpoint null before the first checkpoint
-/// @param setbacks the number of takeovers since the job last made progress
+/// @param setbacks the number of takeovers and retries since the job last made progress
 /// @param trouble the reason for the last interruption; null if there was none or it is unknown
 /// @param drawn the sequence values as of the checkpoint
+/// @param progress null until a job with a task has stored one
 public record JobRun(
     long until,
     List<Integer> positions,
     @Nullable Checkpoint checkpoint,
     int setbacks,
     @Nullable String trouble,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<DrawnValue> drawn) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<DrawnValue> drawn,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable JobProgress progress) {
 
   /// The initial state of a new job.
-  public static final JobRun FIRST = new JobRun(0, List.of(), null, 0, null, List.of());
+  public static final JobRun FIRST = new JobRun(0, List.of(), null, 0, null, List.of(), null);
 
   /// A point from which a job can resume. At `draftsAt`, its shadow storage held exactly the
   /// entries for the rows before `next`, as those rows were at `rowsAt`.
@@ -53,6 +55,9 @@ public record JobRun(
 
   /// Returns the number of rows processed.
   public long rows() {
+    if (progress != null) {
+      return progress.rows();
+    }
     return checkpoint == null ? 0 : checkpoint.rows() + checkpoint.rowsOfRun();
   }
 
@@ -62,24 +67,32 @@ public record JobRun(
   }
 
   public JobRun leasedUntil(long timestamp) {
-    return new JobRun(timestamp, positions, checkpoint, setbacks, trouble, drawn);
+    return new JobRun(timestamp, positions, checkpoint, setbacks, trouble, drawn, progress);
   }
 
   public JobRun withCheckpoint(Checkpoint now, List<Integer> taken, List<DrawnValue> values) {
     return now.rows() > (checkpoint == null ? 0 : checkpoint.rows())
-        ? new JobRun(until, taken, now, 0, null, values)
-        : new JobRun(until, taken, now, setbacks, trouble, values);
+        ? new JobRun(until, taken, now, 0, null, values, progress)
+        : new JobRun(until, taken, now, setbacks, trouble, values, progress);
   }
 
   public JobRun afterTakeover() {
-    return new JobRun(until, positions, checkpoint, setbacks + 1, trouble, drawn);
+    return new JobRun(until, positions, checkpoint, setbacks + 1, trouble, drawn, progress);
   }
 
   public JobRun withoutSetbacks() {
-    return new JobRun(until, positions, checkpoint, 0, null, drawn);
+    return new JobRun(until, positions, checkpoint, 0, null, drawn, progress);
   }
 
   public JobRun interruptedBy(String problem) {
-    return new JobRun(until, positions, checkpoint, setbacks, problem, drawn);
+    return new JobRun(until, positions, checkpoint, setbacks, problem, drawn, progress);
+  }
+
+  public JobProgress progressOrNone() {
+    return progress == null ? JobProgress.NONE : progress;
+  }
+
+  public JobRun withProgress(JobProgress now) {
+    return now.equals(progress) ? this : new JobRun(until, positions, checkpoint, 0, null, drawn, now);
   }
 }

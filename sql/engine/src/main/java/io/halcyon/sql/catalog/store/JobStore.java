@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// job's final transaction. `table 1 | index 15` holds the last id (4). Stateless.
 public final class JobStore {
   /// How long a finished job is retained.
-  private static final Duration RETENTION = Duration.ofDays(7);
+  static final Duration RETENTION = Duration.ofDays(7);
 
   private static final String ERASED = "the error message was erased";
 
@@ -85,6 +85,24 @@ public final class JobStore {
     return all;
   }
 
+  /// Returns the jobs of a kind that have not ended, the oldest first.
+  public static List<JobReport> unfinished(StorageReads transaction, JobKind<?> kind) {
+    List<JobReport> found = new ArrayList<>();
+    runs(transaction).forEach((id, run) -> {
+      Job job = job(transaction, id);
+      if (job != null && job.end() == null && kind.includes(job)) {
+        found.add(new JobReport(job, run));
+      }
+    });
+    return found;
+  }
+
+  /// Stores a job that has no owner, so that the first process to find it takes it over.
+  public static void putUnowned(StorageWrites transaction, Job job) {
+    put(transaction, job);
+    putRun(transaction, job.id(), JobRun.FIRST);
+  }
+
   /// Returns the key prefix of all runs.
   public static byte[] runsPrefix() {
     return CatalogIndex.JOB_RUNS.key().toBytes();
@@ -123,8 +141,28 @@ public final class JobStore {
       long rows,
       List<DrawnValue> drawn,
       @Nullable SqlError problem) {
-    Job ended = job.ended(transaction.readTimestamp(), rows, drawn, problem);
-    transaction.putWithTtl(key(CatalogIndex.JOBS, job.id()), format(ended), RETENTION);
+    putEnded(transaction, job, new Job.End(transaction.readTimestamp(), rows, stored(problem), drawn, null));
+  }
+
+  /// Like the other `end`, for a job with a task.
+  public static void end(
+      ReadsAndWrites transaction, Job job, JobProgress last, @Nullable SqlError problem) {
+    putEnded(transaction, job, new Job.End(transaction.readTimestamp(), last.rows(), stored(problem), List.of(), last));
+  }
+
+  private static Job.@Nullable StoredError stored(@Nullable SqlError problem) {
+    return problem == null ? null : Job.StoredError.of(problem);
+  }
+
+  private static void putEnded(StorageWrites transaction, Job job, Job.End end) {
+    JobTask task = job.task();
+    Duration retention = task == null ? RETENTION : Duration.ofSeconds(task.retentionSeconds());
+    byte[] key = key(CatalogIndex.JOBS, job.id());
+    if (retention.isZero()) {
+      transaction.delete(key);
+    } else {
+      transaction.putWithTtl(key, format(job.ended(end)), retention);
+    }
   }
 
   /// Removes the text of a failed job's error, which may quote a row.
@@ -132,10 +170,8 @@ public final class JobStore {
     Job.End end = job.end();
     Job.StoredError problem = end == null ? null : end.problem();
     if (end != null && problem != null && !problem.message().equals(ERASED)) {
-      Job erased =
-          job.ended(
-              end.timestamp(), end.rows(), end.drawn(), new SqlError(problem.sqlState(), ERASED));
-      transaction.putWithTtl(key(CatalogIndex.JOBS, job.id()), format(erased), RETENTION);
+      Job.StoredError erased = stored(new SqlError(problem.sqlState(), ERASED));
+      putEnded(transaction, job, new Job.End(end.timestamp(), end.rows(), erased, end.drawn(), end.progress()));
     }
   }
 

@@ -129,8 +129,7 @@ public final class SubscriptionStore {
     Job latest = job(transaction, subscription.id());
     if (latest == null || latest.end() != null) {
       Job job = Job.ofSubscription(JobStore.allocateId(transaction), subscription, submitter);
-      JobStore.put(transaction, job);
-      JobStore.putRun(transaction, job.id(), JobRun.FIRST);
+      JobStore.putUnowned(transaction, job);
       transaction.put(
           key(CatalogIndex.SUBSCRIPTION_JOBS, subscription.id()), JobStore.format(job.id()));
     }

@@ -3,7 +3,7 @@ package io.halcyon.sql.engine.apply;
 import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.catalog.store.SubscriptionProgress;
 import io.halcyon.sql.catalog.store.SubscriptionStore;
-import io.halcyon.sql.engine.schemachange.JobLease;
+import io.halcyon.sql.engine.job.JobLease;
 import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageReads;

@@ -7,8 +7,9 @@ import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.catalog.store.SubscriptionProgress;
 import io.halcyon.sql.catalog.store.SubscriptionStore;
 import io.halcyon.sql.engine.catalog.CatalogCache;
+import io.halcyon.sql.engine.job.RunningJob;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
-import io.halcyon.sql.engine.schemachange.JobLease;
+import io.halcyon.sql.engine.job.JobLease;
 import io.halcyon.sql.engine.session.DistributedEngineSession;
 import io.halcyon.sql.engine.subscription.Sources;
 import io.halcyon.sql.error.SqlError;
@@ -23,7 +24,6 @@ import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.value.Lsn;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,7 +45,7 @@ public final class SubscriptionWorker {
   private final SubscriberTimeouts timeouts;
   private final PhysicalClock clock;
   private final JobLease lease;
-  private final BooleanSupplier closed;
+  private final RunningJob<Integer> job;
   private final int id;
 
   // The last error that was logged, without its time.
@@ -55,7 +55,6 @@ public final class SubscriptionWorker {
   private volatile long polledNanos;
 
   /// @param sessions opens a session on a database
-  /// @param closed whether the process is shutting down; called by any thread
   public SubscriptionWorker(
       Storage storage,
       CatalogCache catalogs,
@@ -63,26 +62,26 @@ public final class SubscriptionWorker {
       IntFunction<DistributedEngineSession> sessions,
       SubscriberTimeouts timeouts,
       PhysicalClock clock,
-      JobLease lease,
-      BooleanSupplier closed) {
+      RunningJob<Integer> job) {
     this.storage = storage;
     this.catalogs = catalogs;
     this.sources = sources;
     this.sessions = sessions;
     this.timeouts = timeouts;
     this.clock = clock;
-    this.lease = lease;
-    this.closed = closed;
-    this.id = lease.job().subscription();
+    this.lease = job.lease();
+    this.job = job;
+    this.id = job.specification();
     this.polledNanos = clock.monotonicNanos();
   }
 
-  /// Returns when the job has ended or the process is shutting down.
+  /// Returns when the job has ended.
   ///
+  /// @throws RunningJob.Stopped if the process is shutting down
   /// @throws JobLease.Lost if the job has passed to another process
   public void run() {
-    while (!closed.getAsBoolean()) {
-      lease.requireHeld();
+    while (true) {
+      job.requireRunning();
       try {
         SubscriptionDescriptor subscription =
             storage.<@Nullable SubscriptionDescriptor>readSnapshot(this::definitionIfEnabled);
@@ -100,8 +99,6 @@ public final class SubscriptionWorker {
         LockWaitTimeout.sleep(TEMPORARY_ERROR_PAUSE);
       }
     }
-    // The job writes only behind its fence, so the next owner need not wait.
-    lease.release();
   }
 
   private @Nullable SubscriptionDescriptor definitionIfEnabled(StorageReads transaction) {
@@ -151,7 +148,7 @@ public final class SubscriptionWorker {
 
   /// Ends an attempt early. The fence, not this check, keeps it from committing.
   private boolean mustStop(CommitFence fence) {
-    if (closed.getAsBoolean() || lease.isLost()) {
+    if (job.mustStop()) {
       return true;
     }
     if (clock.monotonicNanos() - polledNanos < DEFINITION_POLL_INTERVAL.toNanos()) {

@@ -9,7 +9,6 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.InvalidIndexes;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.Job;
-import io.halcyon.sql.catalog.store.JobRun;
 import io.halcyon.sql.catalog.store.JobStore;
 import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.lexer.QuotedName;
@@ -92,21 +91,15 @@ public final class IndexRebuilds {
     for (Rebuild rebuild : next) {
       TableDescriptor table = catalog.table(rebuild.table());
       Job job =
-          new Job(
+          Job.ofSchemaChange(
               JobStore.allocateId(transaction),
               rebuild.statement(),
               table.name(),
               new Job.InvolvedTables(table.id(), Set.of(table.id())),
               Job.Submitter.ofOwner(
                   table, catalog.in(catalog.databaseOf(table)), clock.wallMillis()),
-              Job.State.RUNNING,
-              0,
-              0,
-              null,
-              0,
               null);
-      JobStore.put(transaction, job);
-      JobStore.putRun(transaction, job.id(), JobRun.FIRST);
+      JobStore.putUnowned(transaction, job);
     }
     return !next.isEmpty();
   }

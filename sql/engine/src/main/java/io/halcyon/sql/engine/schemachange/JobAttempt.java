@@ -16,6 +16,8 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.DdlExecutor;
 import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.engine.catalog.LayoutCache;
+import io.halcyon.sql.engine.job.JobErrors;
+import io.halcyon.sql.engine.job.JobLease;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.engine.transaction.ModificationCounts;
@@ -224,7 +226,7 @@ public final class JobAttempt implements AutoCloseable {
     try {
       finish(dryRun, backfill);
     } catch (Outdated | SqlError e) {
-      if (isMove() && !(e instanceof SqlError error && Jobs.isTransient(error))) {
+      if (isMove() && !(e instanceof SqlError error && JobErrors.isTransient(error))) {
         backfill.shadowIds().forEach(shadow -> StorageIdAllocator.abandon(storage, shadow));
       }
       throw e;
@@ -305,7 +307,7 @@ public final class JobAttempt implements AutoCloseable {
         return;
       } catch (HalcyonException e) {
         if (attempts == SAVE_ATTEMPTS_MAX
-            || !Jobs.isTransient(SqlFailureTranslator.toSqlError(e))) {
+            || !JobErrors.isTransient(SqlFailureTranslator.toSqlError(e))) {
           throw e;
         }
         LockWaitTimeout.sleep(PAUSE);

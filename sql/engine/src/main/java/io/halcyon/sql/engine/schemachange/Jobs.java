@@ -1,6 +1,5 @@
 package io.halcyon.sql.engine.schemachange;
 
-import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
@@ -14,8 +13,10 @@ import io.halcyon.sql.catalog.store.DrawnValue;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobStore;
 import io.halcyon.sql.engine.catalog.CatalogCache;
+import io.halcyon.sql.engine.job.JobErrors;
+import io.halcyon.sql.engine.job.JobLease;
+import io.halcyon.sql.engine.job.JobRunners;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
-import io.halcyon.sql.engine.transaction.SqlFailureTranslator;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.storage.Storage;
@@ -26,10 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,51 +37,39 @@ import org.slf4j.LoggerFactory;
 /// Runs schema change jobs: DDL that processes many rows and outlasts transactions, sessions and
 /// processes (docs/adr/0050). The submitting session runs its job for as long as it can, and waits
 /// for the end even if another process takes over. Every process periodically looks for jobs with
-/// expired leases.
+/// expired leases, and hands those of other kinds to their {@link JobRunners}.
 ///
 /// Thread-safe.
 public final class Jobs implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Jobs.class);
 
-  /// The interval at which a session polls its job, and the limit on consecutive failed polls.
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
-
-  private static final int FAILED_POLLS_MAX = 5;
-
   /// How many times per lease duration each process looks for orphaned jobs.
   private static final int SEARCHES = 3;
-
-  /// How long a closing process waits for its subscriptions to release their jobs.
-  private static final Duration RELEASE_WAIT = Duration.ofSeconds(2);
 
   private final Storage storage;
   private final CatalogCache catalogs;
   private final JobControl control;
   private final JobAttempt.Factory attempts;
-  private final BiConsumer<JobLease, BooleanSupplier> subscriptions;
+  private final JobRunners runners;
   private final Duration leaseDuration;
   private final PhysicalClock clock;
   private final Runnable onSearch;
   private final CountDownLatch closed = new CountDownLatch(1);
-  private final Set<Thread> subscriptionThreads = ConcurrentHashMap.newKeySet();
 
-  /// @param subscriptions runs the job of a subscription, given whether the process is closing
   /// @param onSearch runs after each search for orphaned jobs, on the same thread
   public Jobs(
       Storage storage,
       CatalogCache catalogs,
       JobControl control,
       JobAttempt.Factory attempts,
-      BiConsumer<JobLease, BooleanSupplier> subscriptions,
-      Duration leaseDuration,
       PhysicalClock clock,
       Runnable onSearch) {
     this.storage = storage;
     this.catalogs = catalogs;
     this.control = control;
     this.attempts = attempts;
-    this.subscriptions = subscriptions;
-    this.leaseDuration = leaseDuration;
+    this.runners = control.runners();
+    this.leaseDuration = runners.leaseDuration();
     this.clock = clock;
     this.onSearch = onSearch;
   }
@@ -98,6 +85,7 @@ public final class Jobs implements AutoCloseable {
           leaseDuration.toMillis() / SEARCHES * SystemClock.INSTANCE.slowdown(),
           TimeUnit.MILLISECONDS)) {
         searchOnce(onSearch);
+        runners.searched();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -132,11 +120,19 @@ public final class Jobs implements AutoCloseable {
       return;
     }
     for (int id : storage.readSnapshot(Jobs::expired)) {
-      JobLease lease = JobLease.takeOver(storage, leaseDuration, id);
-      if (lease != null) {
+      JobLease lease =
+          JobLease.takeOver(
+              storage, leaseDuration, id, job -> isSchemaChange(job) || runners.canRun(job));
+      if (lease != null && isSchemaChange(lease.job())) {
         runInBackground(lease);
+      } else if (lease != null) {
+        runners.start(lease);
       }
     }
+  }
+
+  private static boolean isSchemaChange(Job job) {
+    return job.task() == null && job.subscription() == 0;
   }
 
   private static List<Integer> expired(StorageReads snapshot) {
@@ -207,28 +203,7 @@ public final class Jobs implements AutoCloseable {
     JobLease lease = JobLease.ofNew(storage, leaseDuration, statement, subject, read, submitter);
     int id = lease.job().id();
     Outcome own = runJob(lease, cancelled);
-    if (own != null) {
-      return own;
-    }
-    for (int failed = 0; ; LockWaitTimeout.sleep(POLL_INTERVAL)) {
-      if (isClosed()) {
-        throw continuesInBackground(id, SqlState.ADMIN_SHUTDOWN, "the router is shutting down");
-      }
-      try {
-        Outcome polled = pollJob(id, cancelled);
-        if (polled != null) {
-          return polled;
-        }
-        failed = 0;
-      } catch (HalcyonException e) {
-        boolean conflicted =
-            SqlFailureTranslator.toSqlError(e).sqlState().equals(SqlState.SERIALIZATION_FAILURE);
-        if (!conflicted && ++failed == FAILED_POLLS_MAX) {
-          throw continuesInBackground(
-              id, SqlState.STATEMENT_COMPLETION_UNKNOWN, e.failure().message());
-        }
-      }
-    }
+    return own != null ? own : control.poll(id, () -> pollJob(id, cancelled));
   }
 
   /// Stores a job that no session waits for, and runs it on a new thread.
@@ -260,11 +235,6 @@ public final class Jobs implements AutoCloseable {
         .start(() -> runJob(lease, () -> false));
   }
 
-  private static SqlError continuesInBackground(int id, String state, String why) {
-    return new SqlError(state, "job %d continues in the background: %s".formatted(id, why))
-        .withHint("SHOW JOBS shows its progress; CANCEL JOB %d cancels it.".formatted(id));
-  }
-
   /// Polls a job, and takes it over if its lease has expired. Returns null if it has not ended.
   private @Nullable Outcome pollJob(int id, BooleanSupplier cancelled) {
     if (cancelled.getAsBoolean()) {
@@ -272,7 +242,7 @@ public final class Jobs implements AutoCloseable {
     }
     Job.End end = control.endOf(id);
     if (end == null) {
-      JobLease lease = JobLease.takeOver(storage, leaseDuration, id);
+      JobLease lease = JobLease.takeOver(storage, leaseDuration, id, Jobs::isSchemaChange);
       return lease == null ? null : runJob(lease, cancelled);
     }
     Job.StoredError problem = end.problem();
@@ -304,13 +274,9 @@ public final class Jobs implements AutoCloseable {
         .addKeyValue("rows", lease.run().rows())
         .log(job.resumed() == 0 ? "job begun" : "job taken over");
     try (lease) {
-      if (job.subscription() != 0) {
-        runSubscription(lease);
-        return null;
-      }
       Outcome outcome = attempt(lease, cancelled);
       SqlError problem = outcome.problem();
-      boolean interrupted = problem != null && isTransient(problem);
+      boolean interrupted = problem != null && JobErrors.isTransient(problem);
       if (problem == null) {
         if (job.move() != null) {
           lease.removeRunRecord();
@@ -337,15 +303,6 @@ public final class Jobs implements AutoCloseable {
     }
   }
 
-  private void runSubscription(JobLease lease) {
-    subscriptionThreads.add(Thread.currentThread());
-    try {
-      subscriptions.accept(lease, this::isClosed);
-    } finally {
-      subscriptionThreads.remove(Thread.currentThread());
-    }
-  }
-
   private Outcome attempt(JobLease lease, BooleanSupplier cancelled) {
     LockWaitTimeout timeout = new LockWaitTimeout(clock, cancelled, 0);
     Runnable checkCancelled =
@@ -369,40 +326,18 @@ public final class Jobs implements AutoCloseable {
     } catch (SqlError e) {
       return e;
     } catch (HalcyonException e) {
-      boolean late =
-          e.failure() instanceof Failure.TxnEnded
-              || e.failure() instanceof Failure.DeadlineExceeded
-              || e.failure() instanceof Failure.RetryWindowPassed
-              || e.failure() instanceof Failure.ClockSkew;
-      return late
-          ? new SqlError(SqlState.CANNOT_CONNECT_NOW, e.failure().message())
-          : SqlFailureTranslator.toSqlError(e);
+      return JobErrors.of(e);
     }
-  }
-
-  /// Returns whether an error is transient: caused by the cluster, not by the statement.
-  static boolean isTransient(SqlError problem) {
-    return problem.sqlState().startsWith("40")
-        || problem.sqlState().equals(SqlState.CANNOT_CONNECT_NOW)
-        || problem.sqlState().equals(SqlState.INSUFFICIENT_RESOURCES);
   }
 
   private boolean isClosed() {
     return closed.getCount() == 0;
   }
 
-  /// Stops running jobs, so that other processes take them over. Waits briefly for the jobs of
-  /// subscriptions, whose next owners then need not wait for the leases to expire.
+  /// Stops running jobs, so that other processes take them over.
   @Override
   public void close() {
     closed.countDown();
-    long end = SystemClock.INSTANCE.monotonicNanos() + RELEASE_WAIT.toNanos();
-    try {
-      for (Thread thread : subscriptionThreads) {
-        var _ = thread.join(Duration.ofNanos(end - SystemClock.INSTANCE.monotonicNanos()));
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    runners.close();
   }
 }

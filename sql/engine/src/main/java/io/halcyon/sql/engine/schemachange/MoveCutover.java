@@ -17,6 +17,7 @@ import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.engine.catalog.CatalogLeases;
 import io.halcyon.sql.engine.catalog.LayoutCache;
 import io.halcyon.sql.engine.catalog.SchemaChangeBarrier;
+import io.halcyon.sql.engine.job.JobLease;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.lock.MovePause;
 import io.halcyon.sql.error.SqlError;

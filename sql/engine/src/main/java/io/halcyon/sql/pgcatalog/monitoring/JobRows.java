@@ -2,8 +2,12 @@ package io.halcyon.sql.pgcatalog.monitoring;
 
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.sql.catalog.store.Job;
+import io.halcyon.sql.catalog.store.JobKind;
 import io.halcyon.sql.catalog.store.JobListing;
+import io.halcyon.sql.catalog.store.JobProgress;
+import io.halcyon.sql.catalog.store.JobReport;
 import io.halcyon.sql.catalog.store.JobRun;
+import io.halcyon.sql.catalog.store.JobTask;
 import io.halcyon.sql.pgcatalog.SystemRows;
 import io.halcyon.sql.pgcatalog.SystemTable;
 import io.halcyon.sql.text.scalar.Calendar;
@@ -21,17 +25,20 @@ final class JobRows {
             9_001,
             "halcyon_jobs",
             "job_id int4,status text,table_name name,rows_done int8,fraction_completed float4,user_name name,"
-                + "created timestamptz,finished timestamptz,resumed int4,error text,statement text",
+                + "created timestamptz,finished timestamptz,resumed int4,error text,statement text,"
+                + "kind text,target text,bytes_done int8,high_water timestamptz,lag_seconds float8,error_code text",
             (_, session, rows) -> {
               if (session.services().inspection() instanceof JobListing listing) {
                 listing
                     .jobs(session.user())
-                    .forEach(report -> add(report.job(), report.run(), rows));
+                    .forEach(report -> add(report, session.transactionMicros(), rows));
               }
             }));
   }
 
-  private static void add(Job job, @Nullable JobRun run, SystemRows rows) {
+  private static void add(JobReport report, long nowMicros, SystemRows rows) {
+    Job job = report.job();
+    JobRun run = report.run();
     var _ =
         rows.next()
             .set("job_id", job.id())
@@ -40,7 +47,22 @@ final class JobRows {
             .set("user_name", job.asker().user())
             .set("created", job.asker().micros())
             .set("resumed", job.resumed())
-            .set("statement", job.statement());
+            .set("statement", job.statement())
+            .set("kind", job.kind());
+    JobProgress progress = report.progress();
+    JobTask task = job.task();
+    long reached = job.asker().micros();
+    if (progress.highWater() != 0) {
+      reached = Calendar.ofUnixMillis(HlcTimestamp.millisOf(progress.highWater()));
+      var _ = rows.set("high_water", reached);
+    }
+    if (task != null) {
+      boolean follows = task.lifetime() == JobKind.Lifetime.CONTINUOUS && job.end() == null;
+      var _ =
+          rows.set("target", task.target())
+              .set("bytes_done", progress.bytes())
+              .set("lag_seconds", follows ? Math.max(0, nowMicros - reached) / 1e6 : null);
+    }
     Job.End end = job.end();
     if (end != null) {
       Job.StoredError problem = end.problem();
@@ -48,13 +70,22 @@ final class JobRows {
           rows.set("rows_done", end.rows())
               .set("fraction_completed", problem == null ? 1.0 : null)
               .set("finished", Calendar.ofUnixMillis(HlcTimestamp.millisOf(end.timestamp())))
-              .set("error", problem == null ? null : problem.message());
+              .set("error", problem == null ? null : problem.message())
+              .set("error_code", problem == null ? null : problem.sqlState());
     } else if (run != null) {
       var _ =
           rows.set("rows_done", run.rows())
-              .set("fraction_completed", job.subscription() == 0 ? fraction(run) : null)
-              .set("error", run.trouble());
+              .set("fraction_completed", job.task() != null || job.subscription() != 0 ? progress.fraction() : fraction(run))
+              .set("error", trouble(job, run));
     }
+  }
+
+  private static @Nullable String trouble(Job job, JobRun run) {
+    Job.StoredError stopping = job.stopping();
+    if (stopping == null) {
+      return run.trouble();
+    }
+    return stopping.message() + (run.trouble() == null ? "" : "; last error: " + run.trouble());
   }
 
   /// Returns the estimated progress, or NULL if the table has no statistics. It stays below 1,

@@ -16,7 +16,7 @@ import io.halcyon.sql.catalog.store.SubscriptionStore;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.engine.EngineConfig;
 import io.halcyon.sql.engine.SessionRunner;
-import io.halcyon.sql.engine.schemachange.JobLease;
+import io.halcyon.sql.engine.job.JobLease;
 import io.halcyon.sql.engine.session.DistributedEngineSession;
 import io.halcyon.sql.engine.subscription.TargetTables;
 import io.halcyon.sql.error.SqlError;

@@ -1,4 +1,4 @@
-package io.halcyon.sql.engine.schemachange;
+package io.halcyon.sql.engine.job;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.HlcTimestamp;
@@ -8,8 +8,10 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableMove;
 import io.halcyon.sql.catalog.store.DrawnValue;
 import io.halcyon.sql.catalog.store.Job;
+import io.halcyon.sql.catalog.store.JobKind;
 import io.halcyon.sql.catalog.store.JobRun;
 import io.halcyon.sql.catalog.store.JobStore;
+import io.halcyon.sql.catalog.store.JobTask;
 import io.halcyon.sql.catalog.store.MoveSlots;
 import io.halcyon.sql.catalog.store.PendingMoves;
 import io.halcyon.sql.error.SqlError;
@@ -20,6 +22,7 @@ import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -50,7 +53,7 @@ public final class JobLease implements AutoCloseable {
   public static final class Lost extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    Lost() {
+    public Lost() {
       super("the job's lease has passed to another process", null, false, false);
     }
   }
@@ -66,7 +69,7 @@ public final class JobLease implements AutoCloseable {
   }
 
   /// Stores a new job, and returns its lease.
-  static JobLease ofNew(
+  public static JobLease ofNew(
       Storage storage,
       Duration length,
       String statement,
@@ -76,18 +79,13 @@ public final class JobLease implements AutoCloseable {
     LeasedJob held =
         storage.transact(transaction -> {
           Job job =
-              new Job(
+              Job.ofSchemaChange(
                   JobStore.allocateId(transaction),
                   statement,
                   subject.name(),
                   new Job.InvolvedTables(subject.id(), read),
                   submitter,
-                  Job.State.RUNNING,
-                  Randomness.identity(),
-                  0,
-                  null,
-                  0,
-                  null);
+                  null).takenOverBy(Randomness.identity());
           JobStore.put(transaction, job);
           return new LeasedJob(job, leased(transaction, job, JobRun.FIRST, length));
         });
@@ -96,7 +94,7 @@ public final class JobLease implements AutoCloseable {
 
   /// Stores the job of an automatic move, and returns its lease; null if it is not the table's
   /// turn.
-  static @Nullable JobLease ofMove(
+  public static @Nullable JobLease ofMove(
       Storage storage,
       Duration length,
       String statement,
@@ -110,18 +108,13 @@ public final class JobLease implements AutoCloseable {
             return Optional.empty();
           }
           Job job =
-              new Job(
+              Job.ofSchemaChange(
                   JobStore.allocateId(transaction),
                   statement,
                   table.name(),
                   new Job.InvolvedTables(table.id(), Set.of(table.id())),
                   submitter,
-                  Job.State.RUNNING,
-                  Randomness.identity(),
-                  0,
-                  null,
-                  0,
-                  move);
+                  move).takenOverBy(Randomness.identity());
           JobStore.put(transaction, job);
           PendingMoves.put(transaction, new PendingMoves.Entry(table.id(), move, job.id(), ""));
           return Optional.of(new LeasedJob(job, leased(transaction, job, JobRun.FIRST, length)));
@@ -130,44 +123,67 @@ public final class JobLease implements AutoCloseable {
         .orElse(null);
   }
 
-  /// Takes over a job whose lease has expired. Returns null if the lease is valid or the job has
-  /// ended.
-  static @Nullable JobLease takeOver(Storage storage, Duration length, int id) {
+  /// Takes over a job whose lease has expired. Returns null if the lease is valid, the job has
+  /// ended, or this process cannot run it.
+  public static @Nullable JobLease takeOver(
+      Storage storage, Duration length, int id, Predicate<Job> runnable) {
     return storage
-        .transact(transaction -> takeOver(transaction, length, id))
+        .transact(transaction -> takeOver(transaction, length, id, runnable))
         .map(held -> new JobLease(storage, length, held).startRenewing())
         .orElse(null);
   }
 
-  private static Optional<LeasedJob> takeOver(ReadsAndWrites transaction, Duration length, int id) {
+  private static Optional<LeasedJob> takeOver(
+      ReadsAndWrites transaction, Duration length, int id, Predicate<Job> runnable) {
     Job job = JobStore.job(transaction, id);
     JobRun run = JobStore.run(transaction, id);
     if (run == null || !run.isExpiredAt(transaction.readTimestamp())) {
       return Optional.empty();
     }
     if (job != null && job.end() == null) {
-      if (run.setbacks() < SETBACKS_MAX) {
-        Job taken = job.takenOverBy(Randomness.identity());
+      if (!runnable.test(job)) {
+        return Optional.empty();
+      }
+      SqlError fatal = errorOfTakeover(job, run);
+      if (fatal == null || job.task() != null) {
+        Job taken = (fatal == null ? job : job.stoppingWith(fatal)).takenOverBy(Randomness.identity());
         JobStore.put(transaction, taken);
         return Optional.of(
             new LeasedJob(taken, leased(transaction, taken, run.afterTakeover(), length)));
       }
-      SqlError stuck =
-          new SqlError(
-                  SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                  "%s job %d was interrupted repeatedly without making progress"
-                      .formatted(job.subscription() == 0 ? "schema change" : "subscription", id))
-              .withDetail(run.trouble())
-              .withHint("No changes were applied. Run halcyon doctor, then retry the statement.");
-      JobStore.end(transaction, job, run.rows(), run.drawn(), stuck);
+      JobStore.end(transaction, job, run.rows(), run.drawn(), fatal);
     }
     JobStore.removeRun(transaction, id);
     return Optional.empty();
   }
 
+  /// Returns the error with which a job fails instead of being continued; null if it continues.
+  private static @Nullable SqlError errorOfTakeover(Job job, JobRun run) {
+    JobTask task = job.task();
+    return switch (task == null ? JobKind.Lifetime.FINITE : task.lifetime()) {
+      case CONTINUOUS -> null;
+      case NEVER_ADOPTED -> job.owner() == 0 ? null : outcomeUnknown(job.id());
+      case FINITE ->
+          run.setbacks() < SETBACKS_MAX
+              ? null
+              : new SqlError(
+                      SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                      "%s job %d was interrupted repeatedly without making progress"
+                          .formatted(job.kind(), job.id()))
+                  .withDetail(run.trouble())
+                  .withHint("No changes were applied. Run halcyon doctor, then retry the statement.");
+    };
+  }
+
+  static SqlError outcomeUnknown(int id) {
+    return new SqlError(
+        SqlState.STATEMENT_COMPLETION_UNKNOWN,
+        "job %d was interrupted, and its outcome is unknown".formatted(id));
+  }
+
   /// Takes over a job whether or not its lease has expired; null if it has ended. Only safe for a
   /// job that reads its owner in every transaction that writes, as a subscription's does.
-  static @Nullable JobLease seize(Storage storage, Duration length, int id) {
+  public static @Nullable JobLease seize(Storage storage, Duration length, int id) {
     return storage
         .transact(transaction ->
             Optional.ofNullable(JobStore.job(transaction, id))
@@ -206,12 +222,12 @@ public final class JobLease implements AutoCloseable {
     return job;
   }
 
-  JobRun run() {
+  public JobRun run() {
     return run;
   }
 
   /// Returns the greatest timestamp at which the owner may write.
-  long until() {
+  public long until() {
     return run.until();
   }
 
@@ -243,7 +259,7 @@ public final class JobLease implements AutoCloseable {
   ///
   /// @param next returns the progress, in the transaction that stores it
   /// @throws Lost if the lease is already lost
-  synchronized void renew(Function<StorageTransaction, JobRun> next) {
+  public synchronized void renew(Function<StorageTransaction, JobRun> next) {
     LeasedJob held =
         storage.transact(transaction -> {
           Job stored = readOwnedJob(transaction);
@@ -252,6 +268,16 @@ public final class JobLease implements AutoCloseable {
         });
     job = held.job();
     run = held.run();
+  }
+
+  /// Renews the lease early, and thereby reads the job's state. Never blocks.
+  void renewSoon() {
+    renewer.renewSoon();
+  }
+
+  /// Returns whether the job has been interrupted too often without progress.
+  boolean isStuck() {
+    return run.setbacks() >= SETBACKS_MAX;
   }
 
   /// Records that the job has made progress since its last takeover.
@@ -268,7 +294,11 @@ public final class JobLease implements AutoCloseable {
       Job stored = readOwnedJob(transaction);
       boolean ends = done.test(transaction);
       if (ends) {
-        JobStore.end(transaction, stored, run.rows(), null);
+        if (stored.task() == null) {
+          JobStore.end(transaction, stored, run.rows(), null);
+        } else {
+          JobStore.end(transaction, stored, run.progressOrNone(), null);
+        }
         JobStore.removeRun(transaction, stored.id());
       }
       return ends;
@@ -280,21 +310,47 @@ public final class JobLease implements AutoCloseable {
   public synchronized void release() {
     close();
     storage.update(transaction ->
-        JobStore.putRun(transaction, readOwnedJob(transaction).id(), run.leasedUntil(0)));
+        JobStore.putRun(transaction, readOwnedJob(transaction).id(), run.withoutSetbacks().leasedUntil(0)));
   }
 
   /// Marks the job as failed; its changes have no effect.
   ///
   /// @throws Lost if the lease is already lost
-  synchronized void fail(SqlError problem, List<DrawnValue> drawn) {
+  public synchronized void fail(SqlError problem, List<DrawnValue> drawn) {
     storage.update(transaction -> {
       JobStore.end(transaction, readOwnedJob(transaction), run.rows(), drawn, problem);
       JobStore.removeRun(transaction, job.id());
     });
   }
 
+  /// Lets the job fail: after its cleanup if it has a task, and otherwise at once.
+  synchronized void stop(SqlError problem) {
+    if (job.task() == null) {
+      fail(problem, List.of());
+      lost = true;
+      return;
+    }
+    job =
+        storage.transact(transaction -> {
+          Job stopping = readOwnedJob(transaction).stoppingWith(problem);
+          JobStore.put(transaction, stopping);
+          return stopping;
+        });
+  }
+
+  /// Ends a job that has cleaned up, and returns its error.
+  synchronized Job.StoredError endStopped() {
+    return storage.transact(transaction -> {
+      Job stored = readOwnedJob(transaction);
+      Job.StoredError problem = Objects.requireNonNull(stored.stopping());
+      JobStore.end(transaction, stored, run.progressOrNone(), problem.error());
+      JobStore.removeRun(transaction, stored.id());
+      return problem;
+    });
+  }
+
   /// Removes the run record after a move has succeeded.
-  synchronized void removeRunRecord() {
+  public synchronized void removeRunRecord() {
     storage.update(transaction -> JobStore.removeRun(transaction, job.id()));
   }
 
