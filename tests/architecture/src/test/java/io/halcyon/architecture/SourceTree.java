@@ -40,7 +40,7 @@ final class SourceTree {
               Map.entry("sql/planner", Set.of("sql/runtime")),
               Map.entry("sql/engine", Set.of("sql/planner")),
               Map.entry("node", Set.of("lib/rpc", "lib/txn-wire", "raft-storage", "sql/runtime")),
-              Map.entry("router", Set.of("lib/rpc", "lib/txn-wire", "sql/engine")),
+              Map.entry("router", Set.of("lib/txn-wire", "sql/engine", "tools/backup")),
               Map.entry("clients/java", Set.of("lib/rpc")),
               Map.entry(
                   "clients/testkit", Set.of("lib/certificates", "node", "router", "clients/java")),
