@@ -7,17 +7,22 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.proto.v1.ChangePlacementRequest;
 import io.halcyon.proto.v1.ChangePlacementResponse;
 import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.NodeCapacity;
 import io.halcyon.proto.v1.PlacementRule;
 import io.halcyon.proto.v1.ReplicaStatus;
+import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.shardmap.ShardMap;
+import io.halcyon.rpc.state.DiskLimits;
 import io.halcyon.rpc.state.Placements;
 import io.halcyon.rpc.state.ShardCapacity;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -121,6 +126,22 @@ public final class PlacementRules {
           .forEach((group, bytes) -> sizes.merge(group, bytes, Math::max));
     }
     return sizes;
+  }
+
+  /// Asks the nodes that hold some shards for their disks, and returns those that nothing may fill
+  /// further.
+  List<Long> fullNodes(Predicate<ShardRecord> shards) {
+    return fullNodes(view.current().state(), admin.cluster().getCapacitiesList(), shards);
+  }
+
+  static List<Long> fullNodes(ClusterState state, List<NodeCapacity> nodes, Predicate<ShardRecord> shards) {
+    Set<Long> holders = new HashSet<>();
+    state.getShardsList().stream().filter(shards).map(ShardCapacity::holders).forEach(holders::addAll);
+    return nodes.stream()
+        .filter(node -> (double) node.getDiskUsedBytes() > DiskLimits.REPAIR * (double) node.getDiskBytes())
+        .map(NodeCapacity::getNode)
+        .filter(holders::contains)
+        .toList();
   }
 
   private int change(ChangePlacementRequest request) {

@@ -4,11 +4,14 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.rpc.state.DiskLimits;
 import io.halcyon.sql.catalog.PlacementOptions;
+import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.ClusterPlacement;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// The cluster's placement rules as SQL sees them. Thread-safe; blocks.
 public record SqlPlacement(PlacementRules cluster) implements ClusterPlacement {
@@ -47,6 +50,23 @@ public record SqlPlacement(PlacementRules cluster) implements ClusterPlacement {
   @Override
   public void checkRoomFor(int group, PlacementOptions options) {
     translating(() -> cluster.checkRoomFor(group, options.labels()));
+  }
+
+  @Override
+  public void checkDiskSpace(Set<StorageLocation> locations) {
+    List<Integer> colocationShards = cluster.colocationShards();
+    List<Long> full =
+        cluster.fullNodes(shard ->
+            Lists.any(locations, location ->
+                location.colocated()
+                    ? shard.getId() == colocationShards.get(location.colocationGroup())
+                    : shard.getGroup() == location.group()));
+    if (!full.isEmpty()) {
+      throw new SqlError(
+              SqlState.DISK_FULL,
+              "the disk of node %d is over %.0f%% full".formatted(full.getFirst(), 100 * DiskLimits.REPAIR))
+          .withHint("Enlarge its volume, or add nodes.");
+    }
   }
 
   private static void translating(Runnable check) {

@@ -7,10 +7,12 @@ import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.PartitionBound;
 import io.halcyon.sql.catalog.RegclassIds;
 import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.ddl.dependency.DependencyValidator;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.engine.session.SandboxedFunctionCalls;
@@ -37,6 +39,7 @@ import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -55,12 +58,16 @@ import org.jspecify.annotations.Nullable;
 /// They are found before the transaction that finishes the restore, and rewritten in it, so that no
 /// session sees an old OID. Used by one thread.
 final class OidRows {
+  /// The most rows whose OIDs one restore changes, because one transaction writes them all.
+  static final int ROWS_MAX = 50_000;
+
   /// The memory for a function that an index or a generated column calls.
   private static final long FUNCTION_BYTES_MAX = 64 << 20;
 
   private final Storage storage;
   private final CatalogSnapshot saved;
   private final TableLayout loaded;
+  private final String remedy;
   private final List<byte[]> keys = new ArrayList<>();
 
   /// The ordinals of the columns with a value that changes.
@@ -69,11 +76,12 @@ final class OidRows {
   /// @param saved the backup's catalog, scoped to the table's database
   /// @param table as in the backup
   /// @param storageIds the storage ids under which the keys are loaded
-  OidRows(
+  private OidRows(
       Storage storage,
       CatalogSnapshot saved,
       TableDescriptor table,
-      Map<Integer, Integer> storageIds) {
+      Map<Integer, Integer> storageIds, String remedy) {
+    this.remedy = remedy;
     this.storage = storage;
     this.saved = saved;
     var moved = new Renumbering(Map.of(), storageIds).of(table);
@@ -81,8 +89,44 @@ final class OidRows {
         DependencyValidator.layout(saved.with(List.of(moved), List.of()).table(table.id()), saved);
   }
 
+  /// Reads every loaded table that may hold OIDs which change.
+  ///
+  /// @param objects the restored objects, as in the backup
+  /// @param remedy what errors advise
+  /// @param heartbeat called periodically; may throw
+  /// @throws SqlError if an OID cannot keep its meaning
+  static List<OidRows> findAll(
+      Storage storage, CatalogSnapshot backup, List<Descriptor> objects, Map<Integer, Integer> storageIds, OidReferences references, String remedy, Runnable heartbeat) {
+    List<OidRows> all = new ArrayList<>();
+    int rowsLeft = ROWS_MAX;
+    for (Descriptor object : objects) {
+      if (object instanceof TableDescriptor restored) {
+        CatalogSnapshot database = backup.in(references.databaseOf(restored));
+        TableDescriptor table = database.table(restored.id()).withPartition(restored.partition());
+        if (!table.partitioned() && mayExistIn(table, database)) {
+          OidRows rows = new OidRows(storage, database, table, storageIds, remedy);
+          rowsLeft -= rows.find(references, rowsLeft, heartbeat);
+          all.add(rows);
+        }
+      }
+    }
+    return all;
+  }
+
+  /// Returns the table's id in the backup.
+  int table() {
+    return loaded.table().id();
+  }
+
+  /// Returns the table's statistics without the columns whose values change.
+  TableStatistics withoutOldValues(TableStatistics statistics) {
+    var columns = new HashMap<>(statistics.columns());
+    changed.forEach(ordinal -> columns.remove(loaded.table().columns().get(ordinal).id()));
+    return new TableStatistics(statistics.rows(), columns);
+  }
+
   /// Returns whether a table's rows, index entries or partitioning may name user-defined objects.
-  static boolean mayExistIn(TableDescriptor table, CatalogSnapshot saved) {
+  private static boolean mayExistIn(TableDescriptor table, CatalogSnapshot saved) {
     return Lists.any(table.columns(), column -> mayNameObjects(column, saved))
         || !relationsIn(storedExpressions(table)).isEmpty()
         || Lists.any(
@@ -120,7 +164,7 @@ final class OidRows {
   /// Reads the loaded rows, and returns how many must change.
   ///
   /// @throws SqlError if more than `rowsMax` must, or one cannot
-  int find(OidReferences references, int rowsMax) {
+  private int find(OidReferences references, int rowsMax, Runnable heartbeat) {
     TableDescriptor table = loaded.table();
     List<Integer> aliases =
         ordinals().filter(i -> mayNameObjects(table.columns().get(i), saved)).boxed().toList();
@@ -136,6 +180,7 @@ final class OidRows {
         List.of(loaded.range()),
         List.copyOf(needed),
         rows -> {
+          heartbeat.run();
           boolean[] changes = new boolean[rows.size()];
           for (int ordinal : aliases) {
             SqlType type = table.columns().get(ordinal).sqlType();
@@ -226,7 +271,8 @@ final class OidRows {
       if (e.sqlState().equals(SqlState.SERIALIZATION_FAILURE)) {
         throw e;
       }
-      throw refused(changed, e.message());
+      // The message may quote a pinned row, and a job's error is not pinned.
+      throw refused(changed, table.group() == 0 ? e.message() : "error " + e.sqlState());
     }
   }
 
@@ -323,8 +369,6 @@ final class OidRows {
   private SqlError refused(Set<Integer> ordinals, String reason) {
     return new SqlError(
         SqlState.FEATURE_NOT_SUPPORTED,
-        ("cannot change the OIDs in %s (%s): restore the whole backup into an empty cluster, and"
-                + " use pg_dump")
-            .formatted(described(ordinals), reason));
+        "cannot change the OIDs in %s (%s): %s".formatted(described(ordinals), reason, remedy));
   }
 }

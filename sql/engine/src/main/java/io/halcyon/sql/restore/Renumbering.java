@@ -30,11 +30,17 @@ import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.catalog.store.CatalogStore;
+import io.halcyon.sql.storage.LockingAccess;
 import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.TypeDetails.Label;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +52,38 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) 
   Renumbering {
     ids = Map.copyOf(ids);
     storageIds = Map.copyOf(storageIds);
+  }
+
+  /// Returns the storage ids of the objects' keys.
+  static NavigableSet<Integer> storageIdsOf(List<Descriptor> objects) {
+    NavigableSet<Integer> storageIds = new TreeSet<>();
+    for (Descriptor object : objects) {
+      if (object instanceof TableDescriptor table) {
+        storageIds.add(table.storage());
+        table.indexes().stream()
+            .map(IndexDescriptor::storage)
+            .filter(storage -> storage != 0)
+            .forEach(storageIds::add);
+      } else if (object instanceof SequenceDescriptor sequence) {
+        storageIds.add(sequence.positionKey());
+      } else if (object instanceof TablespaceDescriptor tablespace) {
+        storageIds.addAll(List.of(tablespace.id(), tablespace.reservation()));
+      }
+    }
+    return storageIds;
+  }
+
+  /// Allocates new ids for objects and their parts, and returns them by the old ones.
+  static Map<Integer, Integer> allocateIds(LockingAccess transaction, List<Descriptor> objects) {
+    // Sorted, because the ids of a composite type must stay consecutive.
+    Set<Integer> old = new TreeSet<>();
+    objects.forEach(object -> old.addAll(TableSelection.ids(object)));
+    Map<Integer, Integer> ids = new HashMap<>();
+    int next = CatalogStore.allocateIds(transaction, old.size());
+    for (int id : old) {
+      ids.put(id, next++);
+    }
+    return ids;
   }
 
   /// Returns the new id of an object, or the new OID of a type.
@@ -124,7 +162,8 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) 
         old.comment(),
         collation(old.collation()),
         id(old.tablespace()),
-        old.chosenGroup());
+        old.chosenGroup(),
+        old.template());
   }
 
   private ViewDescriptor view(ViewDescriptor old) {

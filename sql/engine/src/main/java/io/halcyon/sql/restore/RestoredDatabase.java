@@ -8,6 +8,7 @@ import io.halcyon.sql.catalog.DefaultPrivilege;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Grant;
 import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.lexer.QuotedName;
 import java.util.ArrayList;
@@ -17,25 +18,43 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/// One database of a backup with all its objects, to be restored as a new database in a cluster.
+/// One database of a backup, or a template, with all its objects, to be restored as a new database.
 ///
-/// Ownership and privileges are assigned to the cluster's roles of the same names. A missing role
+/// A backup's ownership and privileges are assigned to the cluster's roles of the same names. A missing role
 /// is an error, because its views and `SECURITY DEFINER` functions would otherwise run as a
 /// superuser.
 ///
 /// Used by one thread.
 final class RestoredDatabase {
   private final CatalogSnapshot saved;
-  private final CatalogSnapshot target;
+  private final DatabaseDescriptor database;
+  private final UnaryOperator<Grant> restoredGrant;
   private final List<Descriptor> objects = new ArrayList<>();
   private final Set<Integer> ids = new HashSet<>();
   private final Map<Integer, Integer> roles = new HashMap<>();
 
+  /// @param saved scoped to the database
+  /// @param database its descriptor as it is restored
+  private RestoredDatabase(
+      CatalogSnapshot saved, DatabaseDescriptor database, Predicate<Descriptor> included, UnaryOperator<Grant> restoredGrant) {
+    this.saved = saved;
+    this.database = database;
+    this.restoredGrant = restoredGrant;
+    objects.add(database);
+    saved.all().stream()
+        .filter(each -> saved.databaseOf(each) == database.id())
+        .filter(included)
+        .forEach(objects::add);
+    objects.forEach(object -> ids.add(object.id()));
+  }
+
   /// @throws SqlError if the backup lacks the database, the name is taken in the cluster, or the
   ///   cluster lacks a role
-  RestoredDatabase(CatalogSnapshot backup, RestoreScope scope, CatalogSnapshot target) {
+  static RestoredDatabase ofBackup(CatalogSnapshot backup, RestoreScope scope, CatalogSnapshot target) {
     DatabaseDescriptor database =
         backup.database(RestoreScope.parts(scope.database(), 1).getFirst());
     if (database == null) {
@@ -52,18 +71,38 @@ final class RestoredDatabase {
           SqlState.DUPLICATE_DATABASE,
           "the cluster has the database \"%s\" already: give a new name with --as".formatted(name));
     }
-    this.saved = backup.in(database.id());
-    this.target = target;
-    objects.add(database.named(name).withoutImpliedPublic());
-    saved.all().stream()
-        .filter(each -> saved.databaseOf(each) == database.id())
-        .forEach(objects::add);
-    objects.forEach(object -> ids.add(object.id()));
-    findRoles();
+    var restored = new RestoredDatabase(backup.in(database.id()), database.named(name).withoutImpliedPublic(), _ -> true, grant -> grant);
+    restored.findRoles(target);
+    return restored;
   }
 
-  private void findRoles() {
-    Set<Integer> needed = new HashSet<>(saved.database().settings().keySet());
+  /// Returns what a new database gets from a template of the same cluster. As in PostgreSQL, that
+  /// excludes subscriptions, and the owner, privileges and settings of the database itself.
+  ///
+  /// @param template scoped to the template
+  static RestoredDatabase ofTemplate(CatalogSnapshot template, DatabaseDescriptor created) {
+    int id = template.database().id();
+    var restored =
+        new RestoredDatabase(
+            template,
+            created.withId(id),
+            each -> !(each instanceof SubscriptionDescriptor),
+            grant -> grant.object() == id ? onBuiltIns(grant) : grant);
+    template.roles().forEach(role -> restored.roles.put(role.id(), role.id()));
+    return restored;
+  }
+
+  private static Grant onBuiltIns(Grant onDatabase) {
+    Set<AclEntry> entries =
+        onDatabase.entries().stream()
+            .filter(each -> each.column() != AclEntry.WHOLE)
+            .collect(Collectors.toSet());
+    return new Grant(onDatabase.role(), onDatabase.object(), false, Set.of(), Set.of(), entries);
+  }
+
+  /// Returns the ids in the backup of the roles that the objects refer to.
+  Set<Integer> neededRoles() {
+    Set<Integer> needed = new HashSet<>(database.settings().keySet());
     saved
         .secured()
         .forEach(
@@ -75,6 +114,13 @@ final class RestoredDatabase {
       }
       defaults(role).forEach(each -> needed.addAll(List.of(role.id(), each.owner())));
     }
+    // A grantor may stand for the owner, and settings outlast their role.
+    needed.removeIf(id -> !(saved.find(id) instanceof RoleDescriptor));
+    return needed;
+  }
+
+  private void findRoles(CatalogSnapshot target) {
+    Set<Integer> needed = neededRoles();
     List<String> missing = new ArrayList<>();
     for (RoleDescriptor role : saved.roles()) {
       Descriptor there = role.isBuiltIn() ? target.find(role.id()) : target.role(role.name());
@@ -96,6 +142,8 @@ final class RestoredDatabase {
     return role.objectsDifferingIn(role.withoutObjects()).stream()
         .filter(ids::contains)
         .map(role::grantOn)
+        .map(restoredGrant)
+        .filter(grant -> !grant.equals(Grant.none(grant.role(), grant.object())))
         .toList();
   }
 
@@ -116,7 +164,7 @@ final class RestoredDatabase {
   }
 
   /// Returns the updated descriptors of the cluster's roles that gain ownership or privileges.
-  List<Descriptor> grantees(Renumbering to) {
+  List<Descriptor> grantees(CatalogSnapshot target, Renumbering to) {
     List<Descriptor> changed = new ArrayList<>();
     for (RoleDescriptor old : saved.roles()) {
       if (grants(old).isEmpty() && defaults(old).isEmpty()) {

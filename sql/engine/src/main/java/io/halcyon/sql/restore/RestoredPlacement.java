@@ -65,15 +65,11 @@ record RestoredPlacement(
             locations.put(number, StorageLocation.inGroup(group));
           }
         });
+    Map<Integer, StorageLocation> missing = new HashMap<>();
     needed.stream()
         .filter(number -> !storageIds.containsKey(number))
-        .collect(
-            Collectors.groupingBy(number -> locations.getOrDefault(number, StorageLocation.SPREAD)))
-        .forEach((location, own) -> {
-          Iterator<Integer> shadowIds =
-              StorageIdAllocator.allocateShadows(storage, location, own.size()).iterator();
-          own.forEach(number -> storageIds.put(number, shadowIds.next()));
-        });
+        .forEach(number -> missing.put(number, locations.getOrDefault(number, StorageLocation.SPREAD)));
+    storageIds.putAll(storage.transact(transaction -> StorageIdAllocator.allocateShadows(transaction, missing)));
     return storageIds;
   }
 

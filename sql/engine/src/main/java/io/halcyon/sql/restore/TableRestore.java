@@ -42,8 +42,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Immutable; thread-safe.
 public final class TableRestore {
-  /// The most rows whose OIDs one restore changes, because one transaction writes them all.
-  static final int OID_ROWS_MAX = 50_000;
+  private static final String OID_REMEDY = "restore the whole backup into an empty cluster, and use pg_dump";
 
   private final SavedCatalog saved;
   private final RestoreScope scope;
@@ -94,7 +93,7 @@ public final class TableRestore {
     CatalogSnapshot target = storage.readSnapshot(CatalogStore::load);
     List<Descriptor> objects = selectObjects(target).objects();
     return new RestoredPlacement(saved.snapshot(), target, objects, scope.isAll())
-        .allocateShadowIds(storage, storageIds(objects));
+        .allocateShadowIds(storage, Renumbering.storageIdsOf(objects));
   }
 
   /// Renews storage ids while their keys are loaded. Must be called every few minutes.
@@ -144,18 +143,7 @@ public final class TableRestore {
     CatalogSnapshot backup = saved.snapshot();
     var references = new OidReferences(backup, target, selected.objects(), selected.existingIds());
     Loaded loaded = new Loaded(storageIds, storage.clusterVersion(), references);
-    int rowsLeft = OID_ROWS_MAX;
-    for (Descriptor object : selected.objects()) {
-      if (object instanceof TableDescriptor restored) {
-        CatalogSnapshot database = backup.in(references.databaseOf(restored));
-        TableDescriptor table = database.table(restored.id()).withPartition(restored.partition());
-        if (!table.partitioned() && OidRows.mayExistIn(table, database)) {
-          OidRows rows = new OidRows(storage, database, table, storageIds);
-          rowsLeft -= rows.find(references, rowsLeft);
-          loaded.oidRows.add(rows);
-        }
-      }
-    }
+    loaded.oidRows.addAll(OidRows.findAll(storage, backup, selected.objects(), storageIds, references, OID_REMEDY, () -> {}));
     return loaded;
   }
 
@@ -165,7 +153,7 @@ public final class TableRestore {
 
   private SelectedObjects selectLoaded(CatalogSnapshot target, Map<Integer, Integer> storageIds) {
     SelectedObjects selected = selectObjects(target);
-    if (!storageIds.keySet().equals(storageIds(selected.objects()))) {
+    if (!storageIds.keySet().equals(Renumbering.storageIdsOf(selected.objects()))) {
       throw new SqlError(
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
           "the cluster's types or sequences have changed since the restore began: run it "
@@ -211,7 +199,7 @@ public final class TableRestore {
     edit.replace(objects, dropped ? List.of(implied) : List.of());
     if (!scope.database().isEmpty()) {
       edit.replace(
-          new RestoredDatabase(saved.snapshot(), scope, current).grantees(renumbering), List.of());
+          RestoredDatabase.ofBackup(saved.snapshot(), scope, current).grantees(current, renumbering), List.of());
     } else if (!scope.isAll()) {
       new RestoredOwners(saved.snapshot(), current, selected.objects()).record(edit, renumbering);
       var calls = new RestoredCalls(saved.snapshot(), edit.snapshot(), renumbering);
@@ -262,7 +250,7 @@ public final class TableRestore {
     }
     CatalogSnapshot backup = saved.snapshot();
     if (!scope.database().isEmpty()) {
-      RestoredDatabase database = new RestoredDatabase(backup, scope, target);
+      RestoredDatabase database = RestoredDatabase.ofBackup(backup, scope, target);
       return new SelectedObjects(database.objects(), database.roles());
     }
     Map<DatabaseDescriptor, List<String>> byDatabase =
@@ -309,36 +297,11 @@ public final class TableRestore {
     }
   }
 
-  /// Returns the storage ids of the objects' keys.
-  private static NavigableSet<Integer> storageIds(List<Descriptor> objects) {
-    NavigableSet<Integer> storageIds = new TreeSet<>();
-    for (Descriptor object : objects) {
-      if (object instanceof TableDescriptor table) {
-        storageIds.add(table.storage());
-        table.indexes().stream()
-            .map(IndexDescriptor::storage)
-            .filter(storage -> storage != 0)
-            .forEach(storageIds::add);
-      } else if (object instanceof SequenceDescriptor sequence) {
-        storageIds.add(sequence.positionKey());
-      } else if (object instanceof TablespaceDescriptor tablespace) {
-        storageIds.addAll(List.of(tablespace.id(), tablespace.reservation()));
-      }
-    }
-    return storageIds;
-  }
-
   /// Returns the new object ids. A whole catalog keeps its ids.
   private Map<Integer, Integer> ids(LockingAccess transaction, SelectedObjects selected) {
     Map<Integer, Integer> ids = new HashMap<>(selected.existingIds());
     if (!scope.isAll()) {
-      // Sorted, because the ids of a composite type must stay consecutive.
-      Set<Integer> old = new TreeSet<>();
-      selected.objects().forEach(object -> old.addAll(TableSelection.ids(object)));
-      int next = CatalogStore.allocateIds(transaction, old.size());
-      for (int id : old) {
-        ids.put(id, next++);
-      }
+      ids.putAll(Renumbering.allocateIds(transaction, selected.objects()));
     }
     return ids;
   }

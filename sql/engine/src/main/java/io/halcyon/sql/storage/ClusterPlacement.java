@@ -1,8 +1,10 @@
 package io.halcyon.sql.storage;
 
 import io.halcyon.sql.catalog.PlacementOptions;
+import io.halcyon.sql.catalog.StorageLocation;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// The cluster's placement groups and colocation groups. Thread-safe. Calls block, and throw
 /// `HalcyonException` if the cluster does not respond in time.
@@ -31,6 +33,11 @@ public interface ClusterPlacement {
 
   /// @throws io.halcyon.sql.error.SqlError 22023 if a group's shards would not fit under a rule
   void checkRoomFor(int group, PlacementOptions options);
+
+  /// Asks the nodes that store some locations whether their disks have room for more data.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 53100 if one is nearly full
+  void checkDiskSpace(Set<StorageLocation> locations);
 
   /// Creates a group or changes its rule, and returns its number once its shards serve requests.
   ///

@@ -5,6 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.sql.catalog.PlacementOptions;
+import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.ClusterPlacement;
 import java.util.HashSet;
@@ -21,6 +22,9 @@ public final class InMemoryPlacement implements ClusterPlacement {
 
   /// Whether changes reach the cluster.
   public volatile boolean reachable = true;
+
+  /// Whether the nodes' disks are nearly full.
+  public volatile boolean diskFull;
 
   /// Over how many shards the colocation groups are dealt out.
   public volatile int shards = 1;
@@ -51,6 +55,13 @@ public final class InMemoryPlacement implements ClusterPlacement {
 
   @Override
   public void checkRoomFor(int group, PlacementOptions options) {}
+
+  @Override
+  public void checkDiskSpace(Set<StorageLocation> locations) {
+    if (diskFull) {
+      throw new SqlError(SqlState.DISK_FULL, "the disk is full");
+    }
+  }
 
   @Override
   public void check(PlacementOptions options) {

@@ -232,7 +232,7 @@ class RestoredOidsTest {
     source.run("create table t (v regclass)");
     source.run(
         "insert into t select 't' from generate_series(0, %d)"
-            .formatted(TableRestore.OID_ROWS_MAX));
+            .formatted(OidRows.ROWS_MAX));
 
     assertThatThrownBy(() -> restoreTables("t"))
         .hasMessageContaining("column v of public.t (too many rows");

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param collation the default collation; null for code point order
 /// @param tablespace the id of the default tablespace; 0 for `pg_default`
 /// @param chosenGroup the colocation group that was chosen for it; see {@link #colocationGroup}
+/// @param template whether every role that may create databases may copy it
 public record DatabaseDescriptor(
     int id,
     String name,
@@ -32,7 +33,8 @@ public record DatabaseDescriptor(
     @Nullable String comment,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Collation collation,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) int tablespace,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer chosenGroup)
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer chosenGroup,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean template)
     implements Descriptor {
   /// PostgreSQL's OID of `postgres`.
   public static final int FIRST_ID = 5;
@@ -45,7 +47,7 @@ public record DatabaseDescriptor(
 
   /// The built-in database, which always exists.
   public static final DatabaseDescriptor FIRST =
-      new DatabaseDescriptor(FIRST_ID, "halcyon", true, OPEN, Map.of(), true, null, null, 0, null);
+      new DatabaseDescriptor(FIRST_ID, "halcyon", true, OPEN, Map.of(), true, null, null, 0, null, false);
 
   public DatabaseDescriptor {
     ofEverybody = Set.copyOf(ofEverybody);
@@ -54,7 +56,7 @@ public record DatabaseDescriptor(
 
   /// Returns a new database with default settings.
   public static DatabaseDescriptor of(int id, String name) {
-    return new DatabaseDescriptor(id, name, true, OPEN, Map.of(), false, null, null, 0, null);
+    return new DatabaseDescriptor(id, name, true, OPEN, Map.of(), false, null, null, 0, null, false);
   }
 
   /// Returns the error for an unknown database name.
@@ -74,7 +76,8 @@ public record DatabaseDescriptor(
         comment,
         collation,
         tablespace,
-        chosenGroup);
+        chosenGroup,
+        template);
   }
 
   public DatabaseDescriptor allowingConnections(boolean allows) {
@@ -88,7 +91,16 @@ public record DatabaseDescriptor(
         comment,
         collation,
         tablespace,
-        chosenGroup);
+        chosenGroup,
+        template);
+  }
+
+  public DatabaseDescriptor markedAsTemplate(boolean marked) {
+    return new DatabaseDescriptor(id, name, allowsConnections, ofEverybody, settings, impliesPublic, comment, collation, tablespace, chosenGroup, marked);
+  }
+
+  public DatabaseDescriptor withId(int other) {
+    return new DatabaseDescriptor(other, name, allowsConnections, ofEverybody, settings, impliesPublic, comment, collation, tablespace, chosenGroup, template);
   }
 
   public DatabaseDescriptor withPublicPrivileges(Set<Privilege> allowed) {
@@ -102,7 +114,8 @@ public record DatabaseDescriptor(
         comment,
         collation,
         tablespace,
-        chosenGroup);
+        chosenGroup,
+        template);
   }
 
   /// Returns the settings that are specific to a role.
@@ -129,7 +142,8 @@ public record DatabaseDescriptor(
         comment,
         collation,
         tablespace,
-        chosenGroup);
+        chosenGroup,
+        template);
   }
 
   public DatabaseDescriptor withoutImpliedPublic() {
@@ -143,7 +157,8 @@ public record DatabaseDescriptor(
         comment,
         collation,
         tablespace,
-        chosenGroup);
+        chosenGroup,
+        template);
   }
 
   public DatabaseDescriptor commented(@Nullable String text) {
@@ -157,7 +172,8 @@ public record DatabaseDescriptor(
         text,
         collation,
         tablespace,
-        chosenGroup);
+        chosenGroup,
+        template);
   }
 
   public DatabaseDescriptor collated(@Nullable Collation by) {
@@ -171,7 +187,8 @@ public record DatabaseDescriptor(
         comment,
         by,
         tablespace,
-        chosenGroup);
+        chosenGroup,
+        template);
   }
 
   public DatabaseDescriptor inTablespace(int other) {
@@ -185,7 +202,8 @@ public record DatabaseDescriptor(
         comment,
         collation,
         other,
-        chosenGroup);
+        chosenGroup,
+        template);
   }
 
   /// Returns the colocation group of its new tables and sequences. A database from before cluster
@@ -206,6 +224,7 @@ public record DatabaseDescriptor(
         comment,
         collation,
         tablespace,
-        group);
+        group,
+        template);
   }
 }

@@ -53,6 +53,16 @@ public final class Owners {
     transfer(transaction.edit(), given, owner);
   }
 
+  /// Returns the objects that follow the owner of a catalog's database: the database, and schema
+  /// `public` if it has the same owner, like the objects of `pg_database_owner` in PostgreSQL.
+  public static Set<Integer> withDatabase(CatalogSnapshot inside) {
+    int database = inside.database().id();
+    SchemaDescriptor first = inside.schema(SchemaDescriptor.PUBLIC_NAME);
+    return first != null && inside.owner(first.id()).id() == inside.owner(database).id()
+        ? Set.of(database, first.id())
+        : Set.of(database);
+  }
+
   /// Transfers objects to a role, without privilege checks.
   public static void transfer(CatalogEdit edit, Set<Integer> given, RoleDescriptor owner) {
     Set<Integer> stored = new TreeSet<>();

@@ -29,13 +29,17 @@ import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Stores optimizer statistics next to the catalog, on its shard. They have their own keys, which
@@ -97,6 +101,37 @@ public final class StatisticsStore {
         .get(table);
   }
 
+  /// Returns the complete statistics of those tables that have any, by id. It skips the remaining
+  /// tables once it has read `bytesMax`.
+  public static Map<Integer, TableStatistics> load(
+      StorageReads transaction, List<TableDescriptor> tables, long bytesMax) {
+    Map<Integer, TableStatistics> all = new HashMap<>();
+    List<byte[]> keys = new ArrayList<>();
+    long bytes = 0;
+    for (Iterator<TableDescriptor> left = tables.iterator(); left.hasNext() && bytes < bytesMax; ) {
+      keys.clear();
+      while (left.hasNext() && keys.size() < PrefixScan.PAGE) {
+        TableDescriptor table = left.next();
+        keys.add(key(table.id(), OF_TABLE));
+        table.columns().forEach(column -> keys.add(key(table.id(), column.id())));
+      }
+      List<byte[]> values = transaction.peek(keys).stream().flatMap(Stream::ofNullable).toList();
+      for (Map.Entry<Long, Loaded> each : parseAll(values::forEach).entrySet()) {
+        Loaded loaded = each.getValue();
+        TableStatistics complete = loaded.valuesAt() == 0 ? loaded.statistics() : loadPinned(transaction, loaded);
+        bytes += complete.columns().values().stream().mapToLong(StatisticsStore::sizeOf).sum();
+        if (bytes < bytesMax) {
+          all.put(each.getKey().intValue(), complete);
+        }
+      }
+    }
+    return all;
+  }
+
+  private static long sizeOf(ColumnStatistics column) {
+    return format(stored(0, 0, 0, column)).length;
+  }
+
   /// Returns how many changes have been logged.
   static long version(StorageReads transaction) {
     return version(transaction.peek(List.of(versionKey())).getFirst());
@@ -106,28 +141,12 @@ public final class StatisticsStore {
     return value == null ? 0 : ByteBuffer.wrap(value).getLong();
   }
 
-  /// Rejects statistics from older snapshots from now on, because they may contain rows that are
-  /// being erased.
-  public static void refuseSamplesBefore(ReadsAndWrites transaction, long timestamp) {
-    long floor = Math.max(timestamp, version(transaction.getValidated(floorKey())));
-    transaction.put(floorKey(), ByteBuffer.allocate(Long.BYTES).putLong(floor).array());
-  }
-
   /// @throws SqlError 40001 if statistics from that snapshot must not be written
   public static void requireRecent(StorageReads transaction, long sampledAt) {
-    if (sampledAt < version(transaction.getValidated(floorKey()))) {
+    if (!ErasureFloor.STATISTICS.allows(transaction, sampledAt)) {
       throw new SqlError(SqlState.SERIALIZATION_FAILURE, "an erasure began during ANALYZE")
           .withHint("Run it again.");
     }
-  }
-
-  /// `table 1 | index 21 | 1` holds the timestamp (8) of the last erasure.
-  private static byte[] floorKey() {
-    return CatalogIndex.STATISTICS_VERSION
-        .key()
-        .appendInt4(1, KeyOrder.ASC_NULLS_LAST)
-        .distributedBy(0, 0)
-        .toBytes();
   }
 
   private static byte[] versionKey() {
@@ -147,12 +166,15 @@ public final class StatisticsStore {
   }
 
   private static Map<Long, Loaded> load(StorageReads transaction, byte[] prefix) {
+    return parseAll(each -> PrefixScan.forEach(transaction, prefix, (_, value) -> each.accept(value)));
+  }
+
+  /// @param values passes each stored value to a consumer
+  private static Map<Long, Loaded> parseAll(Consumer<Consumer<byte[]>> values) {
     Map<Long, StatisticsRow> tables = new HashMap<>();
     Map<Long, Map<Integer, ColumnStatistics>> columns = new HashMap<>();
-    PrefixScan.forEach(
-        transaction,
-        prefix,
-        (_, value) -> {
+    values.accept(
+        value -> {
           StatisticsRow stored = parse(value);
           if (stored.column() == OF_TABLE) {
             tables.put((long) stored.table(), stored);
@@ -199,19 +221,19 @@ public final class StatisticsStore {
     (valuesAt == 0 ? statistics : statistics.withoutValues())
         .columns()
         .forEach((id, column) ->
-            transaction.put(key(table.id(), id), format(stored(table, id, rows, column))));
+            transaction.put(key(table.id(), id), format(stored(table.id(), id, rows, column))));
     if (valuesAt != 0) {
       statistics
           .columns()
           .forEach((id, column) ->
-              transaction.put(pinnedKey(valuesAt, id), format(stored(table, id, rows, column))));
+              transaction.put(pinnedKey(valuesAt, id), format(stored(table.id(), id, rows, column))));
     }
   }
 
   private static StatisticsRow stored(
-      TableDescriptor table, int id, long rows, ColumnStatistics column) {
+      int table, int id, long rows, ColumnStatistics column) {
     return new StatisticsRow(
-        table.id(),
+        table,
         id,
         rows,
         storedType(column.type()).oid(),

@@ -24,8 +24,14 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -91,13 +97,38 @@ public final class StorageIdAllocator {
     if (count == 0) {
       return List.of();
     }
-    return storage.transact(transaction -> {
-      int first = allocate(transaction, location, count);
-      List<Integer> shadows = IntStream.range(first, first + count).boxed().toList();
-      shadows.forEach(
-          shadow -> transaction.put(key(shadow, 0), value(SHADOW, transaction.readTimestamp())));
-      return shadows;
-    });
+    return storage.transact(transaction -> allocateShadows(transaction, location, count));
+  }
+
+  /// Allocates a shadow id to replace each of some storage ids. The transaction must commit
+  /// before they are used.
+  ///
+  /// @param locations those of the shadow ids, by the ids that they replace
+  /// @return the shadow ids by the ids that they replace, whose order they keep within a location
+  public static NavigableMap<Integer, Integer> allocateShadows(
+      LockingAccess transaction, Map<Integer, StorageLocation> locations) {
+    // All callers lock the counters in the same order.
+    Map<StorageLocation, List<Integer>> byLocation =
+        new TreeMap<>(
+            Comparator.comparingInt(StorageLocation::group)
+                .thenComparingInt(StorageLocation::colocationGroup));
+    new TreeMap<>(locations)
+        .forEach((id, location) -> byLocation.computeIfAbsent(location, _ -> new ArrayList<>()).add(id));
+    NavigableMap<Integer, Integer> shadows = new TreeMap<>();
+        byLocation.forEach((location, ids) -> {
+          Iterator<Integer> allocated = allocateShadows(transaction, location, ids.size()).iterator();
+          ids.forEach(id -> shadows.put(id, allocated.next()));
+        });
+    return shadows;
+  }
+
+  private static List<Integer> allocateShadows(
+      LockingAccess transaction, StorageLocation location, int count) {
+    int first = allocate(transaction, location, count);
+    List<Integer> shadows = IntStream.range(first, first + count).boxed().toList();
+    shadows.forEach(
+        shadow -> transaction.put(key(shadow, 0), value(SHADOW, transaction.readTimestamp())));
+    return shadows;
   }
 
   /// Allocates an id for a sequence's position, in a separate transaction. The position is written
@@ -319,6 +350,14 @@ public final class StorageIdAllocator {
     var _ =
         storage.transact(
             transaction -> abandon(transaction, new UnreferencedStorage(shadow, 0, true, 0)));
+  }
+
+  /// As {@link #abandon(Storage, int)} for many ids.
+  public static void abandonAll(Storage storage, Collection<Integer> shadows) {
+    shadows.stream()
+        .map(shadow -> new UnreferencedStorage(shadow, 0, true, 0))
+        .gather(Gatherers.windowFixed(PAGE))
+        .forEach(some -> storage.update(transaction -> some.forEach(each -> abandon(transaction, each))));
   }
 
   static void markAbandoned(StorageWrites transaction, int shadow) {

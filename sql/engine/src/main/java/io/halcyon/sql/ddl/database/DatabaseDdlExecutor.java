@@ -3,6 +3,7 @@ package io.halcyon.sql.ddl.database;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.auth.privilege.SessionPrivileges;
 import io.halcyon.sql.auth.role.Owners;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -35,19 +36,23 @@ public record DatabaseDdlExecutor(CatalogEditor editor) {
 
   private static final double PAUSE_SECONDS = 0.1;
 
+  /// Creates an empty database. If it has a {@linkplain Templates template}, the caller must discard
+  /// the transaction, and start the job that copies it.
+  ///
   /// @param autocommit whether the statement runs outside an explicit transaction
   public String create(ObjectStatement.CreateDatabase create, boolean autocommit) {
     DdlErrors.requireAutocommit("CREATE DATABASE", autocommit);
-    requireCreateDb("create database");
-    requireNameUnused(create.name());
+    requireCreateDb(editor.privilegeChecker(), "create database");
+    requireNameUnused(editor.snapshot(), create.name());
     DatabaseOptions options = new DatabaseOptions(editor, create.options());
     RoleDescriptor owner =
         Owners.requireMembership(editor.snapshot(), editor.session(), options.owner(create.at()));
+    DatabaseDescriptor template = Templates.of(create, editor.snapshot());
     int id = editor.transaction().ids().take(2);
     SchemaDescriptor first = SchemaDescriptor.publicOf(id, id + 1);
     DatabaseDescriptor database =
         options
-            .applyTo(DatabaseDescriptor.of(id, create.name()), true)
+            .applyToNew(DatabaseDescriptor.of(id, create.name()), template)
             .inColocationGroup(
                 ColocationGroupChooser.chooseInTurn(
                     editor.storage(), editor.transaction().storage(), edit().base().whole(), id));
@@ -60,7 +65,7 @@ public record DatabaseDdlExecutor(CatalogEditor editor) {
 
   public String alter(ObjectStatement.AlterDatabase alter) {
     DatabaseDescriptor database =
-        new DatabaseOptions(editor, alter.options()).applyTo(requireOwned(alter.name()), false);
+        new DatabaseOptions(editor, alter.options()).applyTo(requireOwned(alter.name()));
     if (!database.allowsConnections() && (isCurrent(database) || isDefault(database))) {
       throw new SqlError(
           SqlState.INVALID_PARAMETER_VALUE,
@@ -75,8 +80,8 @@ public record DatabaseDdlExecutor(CatalogEditor editor) {
   /// it may be the only database.
   public String rename(ObjectStatement.Rename rename) {
     DatabaseDescriptor database = requireOwned(rename.object());
-    requireCreateDb("rename database");
-    requireNameUnused(rename.newName());
+    requireCreateDb(editor.privilegeChecker(), "rename database");
+    requireNameUnused(editor.snapshot(), rename.newName());
     if (isCurrent(database) && !isDefault(database)) {
       throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, "current database cannot be renamed");
     }
@@ -85,17 +90,10 @@ public record DatabaseDdlExecutor(CatalogEditor editor) {
     return "ALTER DATABASE";
   }
 
-  /// Changes the owner. Schema `public` follows if it had the same owner, like the objects of
-  /// `pg_database_owner` in PostgreSQL.
   public String changeOwner(ObjectStatement.SetOwner set) {
     DatabaseDescriptor database = requireOwned(set.object());
-    requireCreateDb("change owner of database");
-    CatalogSnapshot inside = editor.snapshot().in(database.id());
-    Set<Integer> given = new HashSet<>(Set.of(database.id()));
-    SchemaDescriptor first = inside.schema(SchemaDescriptor.PUBLIC_NAME);
-    if (first != null && inside.owner(first.id()).id() == inside.owner(database.id()).id()) {
-      given.add(first.id());
-    }
+    requireCreateDb(editor.privilegeChecker(), "change owner of database");
+    Set<Integer> given = Owners.withDatabase(editor.snapshot().in(database.id()));
     Owners.transfer(
         edit(), given, Owners.requireMembership(editor.snapshot(), editor.session(), set.owner()));
     return "ALTER DATABASE";
@@ -124,6 +122,10 @@ public record DatabaseDdlExecutor(CatalogEditor editor) {
       return "DROP DATABASE";
     }
     DatabaseDescriptor database = requireOwned(drop.name());
+    if (database.template()) {
+      throw new SqlError(SqlState.WRONG_OBJECT_TYPE, "cannot drop a template database")
+          .withHint("Use ALTER DATABASE ... IS_TEMPLATE false first.");
+    }
     if (isCurrent(database)) {
       throw new SqlError(SqlState.OBJECT_IN_USE, "cannot drop the currently open database");
     }
@@ -249,14 +251,16 @@ public record DatabaseDdlExecutor(CatalogEditor editor) {
     return database.id() == DatabaseDescriptor.FIRST_ID;
   }
 
-  private void requireCreateDb(String action) {
-    if (!editor.privilegeChecker().mayCreateDatabases()) {
+  /// @throws SqlError 42501 if the user lacks `CREATEDB`
+  public static void requireCreateDb(PrivilegeChecker user, String action) {
+    if (!user.mayCreateDatabases()) {
       throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to " + action);
     }
   }
 
-  private void requireNameUnused(String name) {
-    if (editor.snapshot().database(name) != null) {
+  /// @throws SqlError 42P04 if a database has the name
+  public static void requireNameUnused(CatalogSnapshot catalog, String name) {
+    if (catalog.database(name) != null) {
       throw new SqlError(
           SqlState.DUPLICATE_DATABASE, "database \"%s\" already exists".formatted(name));
     }

@@ -10,15 +10,18 @@ import io.halcyon.sql.ddl.storage.TablePlacement;
 import io.halcyon.sql.ddl.type.CollationOptions;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.type.Collation;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// The options of `CREATE DATABASE` and `ALTER DATABASE`.
 record DatabaseOptions(CatalogEditor editor, List<Option> options) {
   private static final Set<String> CHANGEABLE =
       Set.of("allow_connections", "connection_limit", "is_template", "tablespace");
+  private static final Set<String> COLLATING = Set.of("locale", "lc_collate", "locale_provider", "icu_locale");
 
   /// Returns the owner of a new database.
   RoleSpec owner(Position at) {
@@ -30,10 +33,41 @@ record DatabaseOptions(CatalogEditor editor, List<Option> options) {
     return new RoleSpec(at, RoleSpec.Kind.CURRENT_USER, "");
   }
 
-  /// Returns the descriptor with these options applied.
+  /// Returns the name that `TEMPLATE` gives; null if there is none.
+  static @Nullable String template(List<Option> options) {
+    return options.stream()
+        .filter(option -> option.name().equals("template") && !isDefault(option))
+        .map(DatabaseOptions::text)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /// Returns a new database with these options applied.
   ///
-  /// @param isNew whether the database is being created
-  DatabaseDescriptor applyTo(DatabaseDescriptor database, boolean isNew) {
+  /// @param template null if it starts empty
+  DatabaseDescriptor applyToNew(DatabaseDescriptor database, @Nullable DatabaseDescriptor template) {
+    List<Option> stated = Lists.filter(options, each -> !isDefault(each));
+    if (template == null) {
+      return apply(database, true).collated(CollationOptions.ofDatabase(stated));
+    }
+    editor.storage().requireFinalized("copying a database");
+    DatabaseDescriptor created = apply(database.inTablespace(template.tablespace()), true);
+    if (Lists.any(stated, option -> COLLATING.contains(option.name()))
+        && !Collation.sameOrder(CollationOptions.ofDatabase(stated), template.collation())) {
+      throw new SqlError(
+              SqlState.INVALID_PARAMETER_VALUE,
+              "new collation is incompatible with the collation of the template database")
+          .withHint("Use the same collation as in the template database, or use template0 as template.");
+    }
+    return created.collated(template.collation());
+  }
+
+  /// Returns an existing database with these options applied.
+  DatabaseDescriptor applyTo(DatabaseDescriptor database) {
+    return apply(database, false);
+  }
+
+  private DatabaseDescriptor apply(DatabaseDescriptor database, boolean isNew) {
     DatabaseDescriptor changed = database;
     Set<String> seen = new HashSet<>();
     for (Option option : options) {
@@ -45,34 +79,29 @@ record DatabaseOptions(CatalogEditor editor, List<Option> options) {
       }
       if (option.name().equals("allow_connections")) {
         changed = changed.allowingConnections(isDefault(option) || truth(option));
+      } else if (option.name().equals("is_template")) {
+        changed = changed.markedAsTemplate(!isDefault(option) && truth(option));
+        if (changed.template()) {
+          editor.storage().requireFinalized("IS_TEMPLATE");
+        }
       } else if (option.name().equals("tablespace") && !isDefault(option)) {
         changed = new TablePlacement(editor).move(changed, text(option));
       } else if (!isDefault(option)) {
         check(option);
       }
     }
-    return isNew
-        ? changed.collated(
-            CollationOptions.ofDatabase(Lists.filter(options, each -> !isDefault(each))))
-        : changed;
+    return changed;
   }
 
   private void check(Option option) {
     String value = text(option).toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
     switch (option.name()) {
       // `STRATEGY` selects how PostgreSQL copies a template's files.
-      case "owner", "strategy" -> {}
-      case "template" ->
-          require(
-              text(option).matches("template[01]"),
-              option,
-              "Create an empty database and fill it with pg_dump … | psql.");
+      case "owner", "template", "strategy" -> {}
       case "encoding" ->
           require(value.matches("utf8|unicode|6"), option, "All text is encoded as UTF8.");
       case "connection_limit" ->
           require(text(option).equals("-1"), option, "Set a CONNECTION LIMIT on roles instead.");
-      case "is_template" ->
-          require(!truth(option), option, "Databases cannot be used as templates.");
       case "oid" -> require(false, option, "Leave it out.");
       // Every database dump names the locale of its source machine, so these must be accepted.
       case "locale",

@@ -9,6 +9,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.catalog.Tablespaces;
 import io.halcyon.sql.catalog.store.CatalogIndex;
+import io.halcyon.sql.catalog.store.ErasureFloor;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobStore;
 import io.halcyon.sql.catalog.store.StatisticsCache;
@@ -22,6 +23,7 @@ import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.encoding.MissingValues;
 import io.halcyon.sql.encoding.RowCodec;
 import io.halcyon.sql.engine.catalog.CatalogCache;
+import io.halcyon.sql.engine.schemachange.DatabaseCopy;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageReads.ScanPage;
 import io.halcyon.sql.storage.StorageReads.ScanRequest;
@@ -34,6 +36,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The SQL part of one erasure: deletes the copies of deleted data that the store still considers
 /// live (docs/internals/erasure.md). Owned by one thread; calls block.
@@ -76,6 +79,7 @@ public final class SqlErasure {
   private final Storage storage;
   private final Retry retry;
   private final Set<Integer> shadowIds;
+  private final Set<Integer> finishedDatabases = new HashSet<>();
   private List<UnreferencedStorage> dropped = List.of();
   private boolean hasStripped;
 
@@ -117,20 +121,56 @@ public final class SqlErasure {
   /// Deletes or replaces derived data in ordinary transactions, and records the dropped tables and
   /// indexes.
   public void deleteCopies(long requestedAt) {
-    stripDroppedValues();
-    rebuildDerivedTables();
-    change(transaction -> StatisticsStore.refuseSamplesBefore(transaction, requestedAt));
+    for (List<Integer> left = unfinishedDatabases(); !left.isEmpty(); left = unfinishedDatabases()) {
+      stripDroppedValues();
+      rebuildDerivedTables();
+      replaceAllStatistics(requestedAt);
+      finishedDatabases.addAll(left);
+      outdateDatabaseCopies();
+    }
+    eraseRecords();
+    recordDropped();
+  }
+
+  private List<Integer> unfinishedDatabases() {
+    return retry.call(catalogs::current).databases().stream()
+        .map(Descriptor::id)
+        .filter(id -> !finishedDatabases.contains(id))
+        .toList();
+  }
+
+  private boolean isFinished(@Nullable Descriptor object, CatalogSnapshot catalog) {
+    return object != null && finishedDatabases.contains(catalog.databaseOf(object));
+  }
+
+  /// A database copy may have read what the erasure has removed since. One that has committed is an
+  /// unfinished database. One that is running starts over, and abandons its shadow storage.
+  private void outdateDatabaseCopies() {
+    change(transaction -> ErasureFloor.DATABASE_COPIES.raise(transaction, catalogs.now()));
+    if (!retry.call(() -> storage.readSnapshot(now -> JobStore.unfinished(now, DatabaseCopy.KIND))).isEmpty()) {
+      shadowIds.addAll(retry.call(this::currentShadowIds));
+    }
+  }
+
+  private void replaceAllStatistics(long requestedAt) {
+    change(transaction -> ErasureFloor.STATISTICS.raise(transaction, requestedAt));
     retry.run(statistics::read);
     Set<Long> analyzed = new HashSet<>(statistics.all().keySet());
     // A restored pinned table has values in its statistics even before it has been analyzed.
-    Tablespaces tablespaces = retry.call(catalogs::current).tablespaces();
+    CatalogSnapshot catalog = retry.call(catalogs::current);
+    Tablespaces tablespaces = catalog.tablespaces();
     tablespaces
         .all()
         .forEach(each ->
             tablespaces.tablesIn(each.group()).forEach(table -> analyzed.add((long) table.id())));
     for (long table : analyzed) {
-      retry.run(() -> replaceStatistics((int) table));
+      if (!isFinished(catalog.find((int) table), catalog)) {
+        retry.run(() -> replaceStatistics((int) table));
+      }
     }
+  }
+
+  private void eraseRecords() {
     for (Job job : retry.call(() -> storage.readSnapshot(JobStore::jobs))) {
       if (job.state() == Job.State.FAILED) {
         change(transaction -> JobStore.eraseError(transaction, job));
@@ -140,11 +180,10 @@ public final class SqlErasure {
       change(transaction -> SubscriptionStore.eraseError(transaction, each.id()));
     }
     eraseMovedRows(0);
-    tablespaces.all().forEach(each -> eraseMovedRows(each.group()));
+    retry.call(catalogs::current).tablespaces().all().forEach(each -> eraseMovedRows(each.group()));
     forEachPage(
         KeyRange.of(CatalogIndex.NOTIFICATIONS.key().toBytes()),
         page -> change(transaction -> page.keys().forEach(transaction::delete)));
-    recordDropped();
   }
 
   /// Materialized views, centroids and missing values are copies of what rows once held.
@@ -152,7 +191,7 @@ public final class SqlErasure {
     CatalogSnapshot catalog = retry.call(catalogs::current);
     Set<Integer> visited = new HashSet<>();
     for (Descriptor each : catalog.all()) {
-      if (each instanceof TableDescriptor table) {
+      if (each instanceof TableDescriptor table && !isFinished(table, catalog)) {
         refreshAfterItsSources(table.id(), catalog, visited);
         if (!table.partitioned() && Lists.any(table.indexes(), index -> index.vector() != null)) {
           retry.run(() -> ddl.retrain(table.id()));
@@ -206,7 +245,7 @@ public final class SqlErasure {
     CatalogSnapshot catalog = retry.call(catalogs::current);
     for (List<Descriptor> left = List.copyOf(catalog.all()); !left.isEmpty(); ) {
       for (Descriptor each : left) {
-        if (each instanceof TableDescriptor table && !table.partitioned()) {
+        if (each instanceof TableDescriptor table && !table.partitioned() && !isFinished(table, catalog)) {
           stripDroppedValues(new DroppedFields(table, catalog));
         }
       }

@@ -3,12 +3,12 @@ package io.halcyon.sql.engine.schemachange;
 import io.halcyon.sql.context.SessionSettings;
 import java.time.Duration;
 
-/// Paces an {@link OnlineBackfill}: limits the rows and the time of each run, and chooses the pause
+/// Paces an {@link OnlineBackfill} or a database copy: limits the rows and the time of each run, and chooses the pause
 /// after it. Immutable.
 ///
 /// @param rowsPerSecond 0 for no limit
 /// @param setbacks how often the job was taken over since it last finished a run
-record BackfillThrottle(int rowsPerSecond, int setbacks) {
+public record BackfillThrottle(int rowsPerSecond, int setbacks) {
 
   /// The longest time for reading a run's rows. That work is lost with the router, and the snapshot
   /// keeps old versions meanwhile.
@@ -25,17 +25,17 @@ record BackfillThrottle(int rowsPerSecond, int setbacks) {
   private static final int LIMITED_PAGES_PER_SECOND = 64;
 
   /// Returns a throttle for a session's `job_rows_per_second`.
-  static BackfillThrottle of(SessionSettings settings, int setbacks) {
+  public static BackfillThrottle of(SessionSettings settings, int setbacks) {
     String limit = settings.find("job_rows_per_second");
     return new BackfillThrottle(limit == null ? 0 : Integer.parseInt(limit), setbacks);
   }
 
-  boolean isLimited() {
+  public boolean isLimited() {
     return rowsPerSecond > 0;
   }
 
   /// Returns the maximum number of rows in a shard's page.
-  int pageRows() {
+  public int pageRows() {
     return isLimited() ? Math.max(1, rowsPerSecond / LIMITED_PAGES_PER_SECOND) : Integer.MAX_VALUE;
   }
 
@@ -43,14 +43,14 @@ record BackfillThrottle(int rowsPerSecond, int setbacks) {
   /// advances if its routers keep failing.
   ///
   /// @param sorted whether the run has entries
-  boolean endsRun(long rows, Duration took, boolean sorted) {
+  public boolean endsRun(long rows, Duration took, boolean sorted) {
     Duration most = sorted ? SORTED_RUN_TIME : VALIDATED_RUN_TIME;
     return (isLimited() && rows >= rowsPerSecond / LIMITED_RUNS_PER_SECOND)
         || took.toNanos() >= most.toNanos() >> setbacks;
   }
 
   /// Returns how long to pause after a run.
-  Duration pauseAfter(long rows, Duration took) {
+  public Duration pauseAfter(long rows, Duration took) {
     Duration pause =
         isLimited() ? Duration.ofSeconds(rows).dividedBy(rowsPerSecond).minus(took) : Duration.ZERO;
     return pause.isNegative() ? Duration.ZERO : pause;

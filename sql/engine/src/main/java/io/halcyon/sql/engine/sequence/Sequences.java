@@ -6,6 +6,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.key.KeyEncoder;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.sequence.SequenceSpec;
 import io.halcyon.core.sequence.SequenceState;
@@ -15,8 +16,10 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.context.SequenceAccess.SequencePosition;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.RowLocks;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionRetries;
 import java.nio.ByteBuffer;
@@ -26,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -292,6 +296,36 @@ public final class Sequences {
               snapshot -> progression(sequence).state(snapshot.get(key).getFirst()));
     }
     return new SequencePosition(state.last(), state.called());
+  }
+
+  /// Copies the positions of sequences, at or past all values that a snapshot's rows have taken.
+  ///
+  /// A stored position may be ahead of the exact one, which only the leader knows. The leader's is
+  /// copied if the stored one has not changed since the snapshot, because `setval` would change it.
+  ///
+  /// @param targets returns the new storage id for the storage id of a position
+  public void copyPositions(
+      List<SequenceDescriptor> sequences, StorageReads snapshot, IntUnaryOperator targets, KeyLoad load) {
+    if (sequences.isEmpty()) {
+      return;
+    }
+    List<byte[]> keys = Lists.map(sequences, each -> key(each.positionKey()));
+    List<byte @Nullable []> then = snapshot.get(keys);
+    List<@Nullable SequenceState> exact = new ArrayList<>();
+    for (int i = 0; i < keys.size(); i++) {
+      exact.add(then.get(i) == null ? null : advanceAtLeader(sequences.get(i), 0));
+    }
+    List<byte @Nullable []> now = storage.readSnapshot(later -> later.get(keys));
+    for (int i = 0; i < keys.size(); i++) {
+      byte[] stored = then.get(i);
+      if (stored != null) {
+        SequenceDescriptor sequence = sequences.get(i);
+        SequenceState state = Arrays.equals(stored, now.get(i)) ? exact.get(i) : null;
+        load.put(
+            key(targets.applyAsInt(sequence.positionKey())),
+            (state == null ? progression(sequence).state(stored) : state).toBytes());
+      }
+    }
   }
 
   private @Nullable SequenceState advanceAtLeader(SequenceDescriptor sequence, long count) {

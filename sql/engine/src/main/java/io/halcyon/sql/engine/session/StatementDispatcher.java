@@ -4,6 +4,7 @@ import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.ast.DataStatement;
+import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
@@ -273,6 +274,8 @@ record StatementDispatcher(
         transaction.tableModifier().endStatement();
         yield Outcome.of(tag);
       }
+      case PreparedStatement.OfDdl(ObjectStatement.CreateDatabase create) ->
+          Outcome.of(new DatabaseCreation(ddl, jobs).run(create, transaction, context));
       case PreparedStatement.OfDdl(var change) -> Outcome.of(ddl.run(change, transaction, context));
       case PreparedStatement.OfJob(var control) -> {
         if (transaction.mode().readAt() != null) {

@@ -29,7 +29,7 @@ final class DatabaseRows {
               .set("datdba", catalog.owner(database.id()).id())
               .set("encoding", UTF8)
               .set("datlocprovider", "c")
-              .set("datistemplate", false)
+              .set("datistemplate", database.template())
               .set("datallowconn", database.allowsConnections())
               .set("datconnlimit", -1)
               .set("dattablespace", PgTablespaces.oid(database))

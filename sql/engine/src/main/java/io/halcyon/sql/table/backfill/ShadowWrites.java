@@ -32,6 +32,7 @@ record ShadowWrites(
   /// Returns when an earlier builder's loads have ended.
   void awaitLoads() {
     for (int storageId : storageIds) {
+      heartbeat.run();
       // A read waits for in-flight bulk loads, which a watch would not report.
       KeyRange all = KeyRange.of(StorageIdAllocator.prefix(storageId));
       var _ =
