@@ -310,6 +310,11 @@ final class SqlSessionServices
   }
 
   @Override
+  public @Nullable String definerCaller() {
+    return session.callStack().definerCaller();
+  }
+
+  @Override
   public @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
     return variables == null ? null : variables.value(name, required, at);
   }

@@ -3,6 +3,7 @@ package io.halcyon.sql.statement;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The engine's side of one connection, which binds and executes statements. Its caller, the SQL
@@ -37,6 +38,12 @@ public interface EngineSession extends StatementExecutor, AutoCloseable {
   /// @param table its name, of one to three parts
   /// @param columns their names; empty for all that are not generated
   RowSink insertInto(List<String> table, List<String> columns, SessionContext context);
+
+  /// Bounds the timestamps of all later commits, for a session that works under a lease. Its DDL
+  /// then never becomes a job, which could outlast that lease.
+  ///
+  /// @param notAfter called at each commit; may refuse it with a {@link SqlError}
+  void fenceCommits(LongSupplier notAfter);
 
   /// Drops all temporary objects, as part of the transaction if one is in progress.
   void dropTemporary();

@@ -20,6 +20,9 @@ public interface RoutineScope {
   /// Like {@link #runningFunction}, as it was resolved for its call.
   @Nullable Routine runningRoutine();
 
+  /// Returns the user that has called the innermost `SECURITY DEFINER` routine; null outside any.
+  @Nullable String definerCaller();
+
   /// Returns the value of a variable of the enclosing PL/pgSQL block, or of one of its fields; null
   /// if there is none with this name.
   ///
@@ -63,6 +66,11 @@ public interface RoutineScope {
 
         @Override
         public @Nullable String unhandledErrorContext() {
+          return null;
+        }
+
+        @Override
+        public @Nullable String definerCaller() {
           return null;
         }
 

@@ -34,6 +34,9 @@ public interface StorageInspection {
   /// Resets the error counts of a subscription, or with null those of all.
   void resetSubscriptionStatistics(@Nullable Long oid);
 
+  /// Returns a name for a sequence's storage that differs in each restored or copied database.
+  String origin(long sequence);
+
   /// Has no storage: knows no relation, and refuses the other calls.
   StorageInspection NONE =
       new StorageInspection() {
@@ -50,6 +53,11 @@ public interface StorageInspection {
         @Override
         public @Nullable TableStatistics statistics(long table) {
           return null;
+        }
+
+        @Override
+        public String origin(long sequence) {
+          throw SqlError.unsupported("scheduling outside of a session");
         }
 
         @Override

@@ -38,7 +38,9 @@ public enum Extension {
   INTARRAY("intarray", "1.5", "functions, operators, and index support for 1-D arrays of integers"),
   CUBE("cube", "1.5", "data type for multidimensional cubes"),
   EARTHDISTANCE(
-      "earthdistance", "1.1", "calculate great-circle distances on the surface of the Earth");
+      "earthdistance", "1.1", "calculate great-circle distances on the surface of the Earth"),
+  /// Must be created, because it has tables: see `sql.catalog.CronObjects`.
+  PG_CRON("pg_cron", "1.6", "Job scheduler for PostgreSQL");
 
   /// The OIDs of extension types, functions and operators lie between those of PostgreSQL's own
   /// objects and those of user-defined objects.
@@ -80,7 +82,8 @@ public enum Extension {
               Map.entry(16_011, PGCRYPTO),
               Map.entry(16_019, PG_TRGM),
               Map.entry(16_200, CITEXT),
-              Map.entry(16_300, PG_STAT_STATEMENTS)));
+              Map.entry(16_300, PG_STAT_STATEMENTS),
+              Map.entry(16_350, PG_CRON)));
 
   private final String sqlName;
   private final String version;

@@ -79,6 +79,7 @@ public final class Kernels {
     ScalarDistances.define(TABLE);
     FuzzyMatchFunctions.define(TABLE);
     CryptoFunctions.define(TABLE);
+    CronFunctions.define(TABLE);
   }
 
   private Kernels() {}

@@ -22,7 +22,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Executes DDL on extensions, with which migrations and dumps often begin. Extensions are built
-/// in, so no code is installed or removed (see {@link Extension}). A schema only records the
+/// in, so no code is installed or removed (see {@link Extension}), except for {@link CronExtension}.
+/// A schema only records the
 /// extensions created in it, so that dumps include them.
 public record ExtensionDdlExecutor(CatalogEditor editor) {
   public String create(ObjectStatement.CreateExtension create) {
@@ -48,7 +49,9 @@ public record ExtensionDdlExecutor(CatalogEditor editor) {
       }
     }
     SchemaDescriptor into = place == null ? firstOnPath() : editor.snapshot().schema(place);
-    if (into != null && mayRecord(extension, into)) {
+    if (extension == Extension.PG_CRON) {
+      CronExtension.record(editor);
+    } else if (into != null && mayRecord(extension, into)) {
       List<String> all = new ArrayList<>(into.extensions());
       if (extension == Extension.EARTHDISTANCE && mayRecord(Extension.CUBE, into)) {
         all.add(Extension.CUBE.sqlName());
@@ -111,6 +114,9 @@ public record ExtensionDdlExecutor(CatalogEditor editor) {
     for (ObjectRef object : drop.objects()) {
       Extension.named(name(object))
           .ifPresentOrElse(named::add, () -> editor.skipOrThrow(drop.ifExists(), unknown(object)));
+    }
+    if (named.remove(Extension.PG_CRON)) {
+      CronExtension.drop(editor, drop);
     }
     for (Extension extension : ExtensionUsers.release(editor, named, drop.cascade())) {
       removeRecord(extension);

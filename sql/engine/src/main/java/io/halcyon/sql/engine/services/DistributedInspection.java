@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.PredefinedRole;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.catalog.store.AdvisoryLockListing;
 import io.halcyon.sql.catalog.store.AdvisoryLockStore;
@@ -14,6 +15,7 @@ import io.halcyon.sql.catalog.store.ColocationListing;
 import io.halcyon.sql.catalog.store.JobListing;
 import io.halcyon.sql.catalog.store.JobReport;
 import io.halcyon.sql.catalog.store.StatisticsCache;
+import io.halcyon.sql.catalog.store.StorageOrigin;
 import io.halcyon.sql.catalog.store.SubscriptionReport;
 import io.halcyon.sql.catalog.store.SubscriptionStore;
 import io.halcyon.sql.context.SessionClock;
@@ -74,6 +76,15 @@ record DistributedInspection(
   public void checkIndex(long oid) {
     statement.requirePresent("to check an index");
     indexCheck.run(oid, statement.privileges());
+  }
+
+  @Override
+  public String origin(long sequence) {
+    storage.requireFinalized("scheduling");
+    if (statement.view().snapshot().find((int) sequence) instanceof SequenceDescriptor found) {
+      return StorageOrigin.of(storage, found);
+    }
+    throw new SqlError(SqlState.WRONG_OBJECT_TYPE, "OID %d is not a sequence".formatted(sequence));
   }
 
   @Override

@@ -19,6 +19,7 @@ import io.halcyon.sql.storage.TransactionOptions.Scope;
 import io.halcyon.sql.table.write.PendingInserts;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A session's transaction at the engine: the options that the SQL session has stated, and the
@@ -39,6 +40,7 @@ final class CurrentTransaction {
   private TransactionOptions options =
       TransactionOptions.of(TransactionMode.DEFAULT, Scope.EXPLICIT);
   private boolean begun;
+  private @Nullable LongSupplier fence;
   // Null until a statement needs a storage transaction.
   private volatile @Nullable EngineTransaction attempt;
 
@@ -261,6 +263,20 @@ final class CurrentTransaction {
   /// wait for its client meanwhile.
   boolean mayBlockWriters() {
     return options.isImplicit() || attempts.isCommitting();
+  }
+
+  /// See {@link io.halcyon.sql.statement.EngineSession#fenceCommits}.
+  void fence(LongSupplier notAfter) {
+    fence = notAfter;
+  }
+
+  boolean isFenced() {
+    return fence != null;
+  }
+
+  /// Returns the highest timestamp at which the fence allows a commit.
+  long commitDeadline() {
+    return fence == null ? Long.MAX_VALUE : fence.getAsLong();
   }
 
   boolean isCancelled() {

@@ -6,6 +6,7 @@ import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.DdlExecutor;
+import io.halcyon.sql.ddl.database.CronExtension;
 import io.halcyon.sql.ddl.edit.NamedFootprint;
 import io.halcyon.sql.engine.schemachange.Backfills;
 import io.halcyon.sql.engine.schemachange.Jobs;
@@ -50,6 +51,8 @@ record DdlRunner(
   String run(Statement statement, EngineTransaction transaction, SessionContext context) {
     SchemaChangeRunner runner = new SchemaChangeRunner(backfills, transaction, statement);
     WriteAccess.require(transaction, statement);
+    CronExtension.scriptFor(statement, transaction.snapshot(), context, transaction.engineStorage())
+        .forEach(part -> run(part, transaction, context));
     BooleanSupplier cancelled = current::isCancelled;
     Applied applied =
         transaction
@@ -69,8 +72,9 @@ record DdlRunner(
                                         transaction.snapshot().database())))));
     CatalogSnapshot before = applied.before();
     DdlExecutor.DdlResult changed = applied.result();
+    CronExtension.requireIntact(before, transaction.snapshot());
     // A function that the statement has just called may have added statements to the transaction.
-    boolean autocommit = current.options().isAutocommit();
+    boolean autocommit = current.options().isAutocommit() && !current.isFenced();
     TablespaceMove move = TablespaceMove.of(statement, before, transaction.snapshot(), changed);
     if (move != null && autocommit) {
       current.discard();

@@ -54,6 +54,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The engine's side of one connection: binds its statements and runs them on the cluster. {@link
@@ -488,6 +489,11 @@ public final class DistributedEngineSession implements EngineSession {
   @Override
   public SessionServices lastStatementServices() {
     return services;
+  }
+
+  @Override
+  public void fenceCommits(LongSupplier notAfter) {
+    current.fence(notAfter);
   }
 
   @Override

@@ -106,11 +106,12 @@ record DistributedTransactionControl(
     transaction.tables().counts().committed();
   }
 
-  /// Commits at a timestamp at which the session still holds its advisory locks, and returns it.
+  /// Commits at a timestamp at which the session still holds its advisory locks and its fence
+  /// allows, and returns it.
   private long commitUnderAdvisoryLocks(EngineTransaction transaction) {
     long deadline = services.locks().commitDeadline();
     try {
-      return transaction.commit(deadline);
+      return transaction.commit(Math.min(deadline, current.commitDeadline()));
     } catch (HalcyonException e) {
       services.locks().onCommitFailed(deadline, e.failure());
       throw e;

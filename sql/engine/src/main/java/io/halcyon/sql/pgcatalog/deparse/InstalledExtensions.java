@@ -164,7 +164,8 @@ public final class InstalledExtensions {
         SchemaDescriptor noted = recordedSchema(extension, catalog);
         if (noted != null) {
           used.add(extension);
-          schemas.put(extension, noted.name());
+          // The schema cron is a member of its extension, and so cannot contain it.
+          schemas.put(extension, extension == Extension.PG_CRON ? SYSTEM : noted.name());
         }
       }
       for (Descriptor object : catalog.all()) {

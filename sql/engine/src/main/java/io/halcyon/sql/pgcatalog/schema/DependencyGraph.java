@@ -17,6 +17,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.CompositeDescriptor;
+import io.halcyon.sql.catalog.CronObjects;
 import io.halcyon.sql.catalog.CustomObject;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
@@ -196,6 +197,13 @@ public final class DependencyGraph {
             add(TYPE.at(type.oid()), own, MEMBER);
           }
         });
+    CronObjects cron = CronObjects.of(catalog);
+    if (cron != null) {
+      ObjectAddress own = EXTENSION.at(Extension.PG_CRON.oid());
+      add(SCHEMA.at(cron.schema().id()), own, MEMBER);
+      cron.members()
+          .forEach(each -> add((each instanceof Relation ? RELATION : FUNCTION).at(each.id()), own, MEMBER));
+    }
   }
 
   private void defaultPrivileges() {

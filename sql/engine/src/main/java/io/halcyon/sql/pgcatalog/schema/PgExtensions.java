@@ -1,6 +1,8 @@
 package io.halcyon.sql.pgcatalog.schema;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CronObjects;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.pgcatalog.SystemOids;
@@ -8,6 +10,8 @@ import io.halcyon.sql.pgcatalog.SystemRow;
 import io.halcyon.sql.pgcatalog.SystemRows;
 import io.halcyon.sql.pgcatalog.SystemTable;
 import io.halcyon.sql.pgcatalog.deparse.InstalledExtensions;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.SqlArray;
 import java.util.List;
 
 /// `pg_extension` and `pg_available_extensions`: those in use, and all that are built in.
@@ -33,6 +37,13 @@ final class PgExtensions {
               .set("extnamespace", SystemOids.schemaId(installed.schemaOf(extension), catalog))
               .set("extrelocatable", false)
               .set("extversion", extension.version());
+      CronObjects cron = extension == Extension.PG_CRON ? CronObjects.of(catalog) : null;
+      if (cron != null) {
+        List<Long> dumped = Lists.map(CronObjects.DUMPED, name -> (long) cron.idOf(name));
+        var _ =
+            rows.set("extconfig", SqlArray.of(Types.OID, dumped))
+                .set("extcondition", SqlArray.of(Types.TEXT, Lists.map(dumped, _ -> "")));
+      }
     }
   }
 
@@ -58,7 +69,8 @@ final class PgExtensions {
               .copy(each)
               .set("version", each.get("default_version"))
               .set("installed", each.get("installed_version") != null)
-              .all(true, "superuser", "trusted")
+              .set("superuser", true)
+              .set("trusted", !each.text("name").equals(Extension.PG_CRON.sqlName()))
               .set("relocatable", false)
               .set(
                   "schema",

@@ -2,6 +2,9 @@ package io.halcyon.sql.pgcatalog.schema;
 
 import io.halcyon.sql.auth.privilege.BuiltInObject;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CronObjects;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.pgcatalog.AclColumns;
@@ -35,11 +38,15 @@ final class PgInitialPrivileges {
   private static SqlArray acl(
       String kind, String ofPublic, CatalogSnapshot catalog, SessionContext session) {
     String owner = AclColumns.name(RoleDescriptor.FIRST, catalog, session);
+    return SqlArray.of(Types.TEXT, items(kind, ofPublic, owner));
+  }
+
+  private static List<String> items(String kind, String ofPublic, String owner) {
     List<String> items = AclText.ofNew(kind, owner);
     if (!ofPublic.isEmpty()) {
       items.add(AclText.item("", ofPublic, owner));
     }
-    return SqlArray.of(Types.TEXT, items);
+    return items;
   }
 
   private static void fill(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
@@ -51,6 +58,30 @@ final class PgInitialPrivileges {
     for (SystemTable table : SystemTables.all()) {
       if (table.relation().schema().equals("pg_catalog")) {
         add(rows, ObjectClass.RELATION, table.relation().id(), of(table, catalog, session));
+      }
+    }
+    CronObjects cron = CronObjects.of(catalog);
+    if (cron != null) {
+      addOfCron(cron, session, rows);
+    }
+  }
+
+  /// Lists what the extension's script grants and revokes.
+  private static void addOfCron(CronObjects cron, SessionContext session, SystemRows rows) {
+    for (Descriptor member : cron.members()) {
+      String owner = AclColumns.ownerName(member.id(), cron.catalog(), session);
+      List<String> items =
+          switch (member.name()) {
+            case "job" -> items("r", "r", owner);
+            case "job_run_details" -> items("r", "rd", owner);
+            case "jobid_seq", "runid_seq" -> items("s", "r", owner);
+            case "alter_job", "schedule_in_database" -> List.of(AclText.item(owner, "X", owner));
+            default -> List.of();
+          };
+      if (!items.isEmpty()) {
+        ObjectClass kind = member instanceof Relation ? ObjectClass.RELATION : ObjectClass.FUNCTION;
+        add(rows, kind, member.id(), SqlArray.of(Types.TEXT, items));
+        var _ = rows.set("privtype", "e");
       }
     }
   }

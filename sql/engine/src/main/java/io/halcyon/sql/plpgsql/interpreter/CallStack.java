@@ -17,6 +17,7 @@ public final class CallStack {
 
   private final StackDepth depth = new StackDepth();
   private @Nullable Routine running;
+  private @Nullable String definerCaller;
   private boolean storing;
   private int blocksWithHandlers;
 
@@ -32,6 +33,22 @@ public final class CallStack {
 
   void setRunning(@Nullable Routine routine) {
     running = routine;
+  }
+
+  /// See {@link io.halcyon.sql.context.RoutineScope#definerCaller}.
+  public @Nullable String definerCaller() {
+    return definerCaller;
+  }
+
+  /// Runs a `SECURITY DEFINER` routine that a user has called.
+  <R extends @Nullable Object> R calledBy(String user, Supplier<R> routine) {
+    String outer = definerCaller;
+    definerCaller = user;
+    try {
+      return routine.get();
+    } finally {
+      definerCaller = outer;
+    }
   }
 
   /// See {@link io.halcyon.sql.context.RoutineScope#storing}.

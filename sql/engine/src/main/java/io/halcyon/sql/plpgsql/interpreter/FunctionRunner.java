@@ -150,8 +150,10 @@ public final class FunctionRunner {
     SecurityContext owner =
         new SecurityContext(
             definer, environment.session().sessionUser(), SecurityContext.Reason.DEFINER);
+    String caller = settings.parsed().securityContext().user();
+    Supplier<@Nullable Object> asOwner = () -> settings.<@Nullable Object>runAs(owner, body);
     return environment.<@Nullable Object>atomically(
-        () -> settings.<@Nullable Object>runAs(owner, body));
+        () -> environment.session().callStack().<@Nullable Object>calledBy(caller, asOwner));
   }
 
   private static @Nullable Object runBody(
