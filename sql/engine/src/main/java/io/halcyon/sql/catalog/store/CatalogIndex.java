@@ -59,9 +59,8 @@ public enum CatalogIndex {
   MIGRATION(42),
   /// The parts of jobs that all routers share.
   JOB_PARTS(43),
-  /// The schedules of `pg_cron`, and in the next their runs.
-  CRON_JOBS(44),
-  CRON_RUNS(45),
+  /// See {@link StorageOrigin}.
+  CLUSTER_NONCE(44),
   /// See {@link ReadVersions}.
   READ_VERSIONS(22);
 

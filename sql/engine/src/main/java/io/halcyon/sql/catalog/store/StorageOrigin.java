@@ -16,7 +16,7 @@ public final class StorageOrigin {
 
   /// Blocks. Requires a finalized upgrade.
   public static String of(Storage storage, SequenceDescriptor sequence) {
-    byte[] key = CatalogIndex.CRON_JOBS.key().distributedBy(0, 0).toBytes();
+    byte[] key = CatalogIndex.CLUSTER_NONCE.key().distributedBy(0, 0).toBytes();
     byte[] nonce = storage.readSnapshot(snapshot -> snapshot.getValidated(key));
     if (nonce == null) {
       nonce =

@@ -17,6 +17,7 @@ public final class MonitoringTables implements SystemTableProvider {
             IndexAdvice.tables(),
             PgEmpty.tables(),
             PgLocks.tables(),
+            ScheduleRows.tables(),
             JobRows.tables(),
             TablePlacementRows.tables(),
             SubscriptionRows.tables(),

@@ -32,6 +32,11 @@ record ParameterScope(Routine runningRoutine) implements RoutineScope, PartialSe
   }
 
   @Override
+  public @Nullable String definerCaller() {
+    return null;
+  }
+
+  @Override
   public @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
     // A column hides a parameter of its name.
     if (!required) {

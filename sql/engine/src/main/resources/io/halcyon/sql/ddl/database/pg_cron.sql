@@ -85,6 +85,10 @@ BEGIN
   IF TG_RELID <> 'cron.job'::regclass THEN
     RAISE insufficient_privilege USING MESSAGE = 'this trigger function serves only cron.job';
   END IF;
+  IF length(NEW.command) > 65536 OR length(NEW.jobname) > 255 THEN
+    RAISE program_limit_exceeded USING
+      MESSAGE = 'a job''s command is limited to 65536 characters, and its name to 255';
+  END IF;
   IF TG_OP = 'UPDATE' THEN
     IF NEW.jobid <> OLD.jobid THEN
       RAISE feature_not_supported USING MESSAGE = 'the id of a job cannot be changed';

@@ -1,0 +1,28 @@
+package io.halcyon.sql.engine.cron;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.HashMap;
+import java.util.Map;
+
+/// Bounds the runs that one process starts. A role gets half of the slots at most, so that its
+/// jobs cannot keep all others from running. Thread-safe.
+final class RunSlots {
+  static final int RUNS_MAX = 32;
+  static final int RUNS_PER_ROLE_MAX = RUNS_MAX / 2;
+
+  private record Key(int schema, long jobId) {}
+
+  @GuardedBy("this")
+  private final Map<Key, Integer> roles = new HashMap<>();
+
+  /// Returns false if there is no free slot, or the schedule has one already.
+  synchronized boolean tryAcquire(int schema, long jobId, int role) {
+    return roles.size() < RUNS_MAX
+        && roles.values().stream().filter(each -> each == role).count() < RUNS_PER_ROLE_MAX
+        && roles.putIfAbsent(new Key(schema, jobId), role) == null;
+  }
+
+  synchronized void release(int schema, long jobId) {
+    roles.remove(new Key(schema, jobId));
+  }
+}
