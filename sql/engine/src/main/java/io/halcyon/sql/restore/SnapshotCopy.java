@@ -55,6 +55,7 @@ final class SnapshotCopy {
   private final Storage storage;
   private final RunningJob<DatabaseCopy> job;
   private final StorageTransaction snapshot;
+  private final long timestamp;
   private final TemplateCopy template;
   private final Map<Integer, Integer> storageIds = new HashMap<>();
   private JobProgress progress;
@@ -75,11 +76,12 @@ final class SnapshotCopy {
   }
 
   private SnapshotCopy(
-      DatabaseCopyRunner engine, RunningJob<DatabaseCopy> job, StorageTransaction snapshot, TemplateCopy template) {
+      DatabaseCopyRunner engine, RunningJob<DatabaseCopy> job, StorageTransaction snapshot, long timestamp, TemplateCopy template) {
     this.engine = engine;
     this.storage = engine.storage();
     this.job = job;
     this.snapshot = snapshot;
+    this.timestamp = timestamp;
     this.template = template;
     this.progress = job.progress();
     this.keepAliveDueNanos = nanos() + KEEP_ALIVE_INTERVAL.toNanos();
@@ -103,11 +105,10 @@ final class SnapshotCopy {
       }
       var _ = wanted.authorizeIn(catalog);
       var template = new TemplateCopy(catalog.in(wanted.template()), wanted.created());
-      var copy = new SnapshotCopy(engine, job, snapshot, template);
       if (timestamp == 0) {
-        copy.start();
+        new SnapshotCopy(engine, job, snapshot, snapshot.readTimestamp(), template).start();
       } else {
-        copy.resume();
+        new SnapshotCopy(engine, job, snapshot, timestamp, template).resume();
       }
     } finally {
       snapshot.rollback();
@@ -120,7 +121,7 @@ final class SnapshotCopy {
       var allocated = StorageIdAllocator.allocateShadows(transaction, template.locations());
       storageIds.putAll(allocated);
       return progress.withCheckpoint(
-          new CopyCheckpoint(snapshot.readTimestamp(), List.copyOf(allocated.values()), 0, restarts));
+          new CopyCheckpoint(timestamp, List.copyOf(allocated.values()), 0, restarts));
     });
     renewalDueNanos = nanos() + RENEWAL_INTERVAL.toNanos();
     copyKeys();
@@ -276,7 +277,7 @@ final class SnapshotCopy {
   }
 
   private void requireNoErasure(StorageReads transaction) {
-    if (!ErasureFloor.DATABASE_COPIES.allows(transaction, snapshot.readTimestamp())) {
+    if (!ErasureFloor.DATABASE_COPIES.allows(transaction, timestamp)) {
       throw new Outdated("an erasure removed data from the template");
     }
   }

@@ -55,6 +55,9 @@ public final class InMemoryStorage implements Storage {
   /// How many transactions have begun that could write.
   public final AtomicInteger transactions = new AtomicInteger();
 
+  /// How many transactions have committed writes, in all threads.
+  public final AtomicInteger commits = new AtomicInteger();
+
   /// The number of read requests per thread, because statistics are loaded in the background.
   public final Map<Thread, Integer> requestsOf = new ConcurrentHashMap<>();
 

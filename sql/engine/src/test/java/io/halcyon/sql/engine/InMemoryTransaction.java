@@ -438,6 +438,7 @@ final class InMemoryTransaction implements StorageTransaction {
       changed.forEach(key -> storage.store(key, Objects.requireNonNull(now.get(key))));
     }
     storage.counts().commits += written.isEmpty() ? 0 : 1;
+    storage.commits.addAndGet(written.isEmpty() ? 0 : 1);
     return 1;
   }
 

@@ -92,6 +92,7 @@ class DumpIT {
       psql(
           source,
           "grant create on tablespace near to public; alter table embedded set tablespace near");
+      new Database(source.routerPostgresAddress(), "halcyon").assertSameDumpOfCopy();
       run(source, "pg_dump", "--format=directory", "--jobs=3", "--file=" + archive);
       // In the source's order, which is that of privileges. The script then fails to make them.
       psql(target, "create role dump_owner; create role \"dump reader\"");
@@ -148,6 +149,7 @@ class DumpIT {
     Database source = ours("leaving");
     Database target = theirs("leaving");
     source.script(SCHEMA.resolveSibling("leaving.sql"));
+    source.assertSameDumpOfCopy();
     Path dump = source.dump();
     target.script(dump);
     Database back = ours("back");
@@ -182,6 +184,7 @@ class DumpIT {
         insert into wide values (1, 1); insert into lookup values (2); insert into parts values (3, 3);
         create materialized view totals with (placement = spread) as select sum(n) from wide
         """);
+    source.assertSameDumpOfCopy();
     Path dump = source.dump();
     String archive = files.resolve("parameters").toString();
     source.run("pg_dump", "--format=custom", "--file=" + archive);
@@ -281,6 +284,7 @@ class DumpIT {
     RoundTrip trip = new RoundTrip(theirs(name), ours(name), theirs(name + "-back"));
     trip.original().script(SCHEMA.resolveSibling(name + ".sql"));
     trip.ours().script(trip.original().dump());
+    trip.ours().assertSameDumpOfCopy();
     trip.back().script(trip.ours().dump());
     return trip;
   }
@@ -297,6 +301,12 @@ class DumpIT {
     Database created() {
       run("createdb", "--maintenance-db=postgres", name);
       return this;
+    }
+
+    void assertSameDumpOfCopy() {
+      Database copy = new Database(address, "copy of " + name);
+      run("createdb", "--template=" + name, copy.name());
+      assertThat(unkeyed(copy.run("pg_dump"))).isEqualTo(unkeyed(run("pg_dump")));
     }
 
     Path dump() throws IOException {
@@ -346,11 +356,12 @@ class DumpIT {
   }
 
   private static List<String> unguarded(String dump) {
-    return dump.lines()
-        // Newer releases guard a dump by a random key.
-        .filter(line -> !line.matches("\\\\(un)?restrict .*"))
-        .map(line -> line.replaceAll(" DEFAULT (?!PRIVILEGES).*", ""))
-        .toList();
+    return unkeyed(dump).stream().map(line -> line.replaceAll(" DEFAULT (?!PRIVILEGES).*", "")).toList();
+  }
+
+  /// Newer releases guard a dump by a random key.
+  private static List<String> unkeyed(String dump) {
+    return dump.lines().filter(line -> !line.matches("\\\\(un)?restrict .*")).toList();
   }
 
   private static String psql(EmbeddedCluster cluster, String statements) {

@@ -34,9 +34,7 @@ class ScriptsIT {
   @ParameterizedTest
   @ValueSource(strings = {"psycopg2", "psycopg", "asyncpg", "sqlalchemy", "django"})
   void python(String client) {
-    // Debian's own, which has Debian's modules, whatever else is on the path.
-    Path debian = Path.of("/usr/bin/python3");
-    String python = Files.isExecutable(debian) ? debian.toString() : "python3";
+    String python = python();
     Path directory = SCRIPTS.resolve("python");
     boolean there =
         Command.run(directory, Map.of(), List.of(python, "-c", "import psycopg2, " + client))
@@ -45,6 +43,18 @@ class ScriptsIT {
         .as("no " + client + " for " + python + ": install python3-" + client)
         .isTrue();
     run(directory, python, client + "_suite.py");
+  }
+
+  @Test
+  void djangosParallelTests() {
+    run(SCRIPTS.resolve("python/django_project"), python(), "-B", "manage.py", "test", "--parallel=3", "--noinput");
+    System.out.println("covered: Django's parallel tests");
+  }
+
+  /// Returns Debian's own, which has Debian's modules, whatever else is on the path.
+  private static String python() {
+    Path debian = Path.of("/usr/bin/python3");
+    return Files.isExecutable(debian) ? debian.toString() : "python3";
   }
 
   @Test

@@ -21,6 +21,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -190,6 +191,26 @@ class EverythingIT {
 
     assertHolds(expected, cluster, "restored");
     drop("restored");
+  }
+
+  @Test
+  void aDatabaseIsCopiedAsATemplate() throws SQLException {
+    source.run("CREATE DATABASE copied TEMPLATE " + DATABASE);
+    Contents earlier = expected;
+    change();
+
+    try (Connection opened = connect(cluster, "copied")) {
+      Sql copy = Sql.over(opened);
+      Aspect[] copied = EnumSet.complementOf(EnumSet.of(Aspect.SUBSCRIPTIONS)).toArray(Aspect[]::new);
+      Contents.ofCatalog(copy, copied).with(Contents.ofData(samples, copy)).assertAsIn(earlier);
+      assertThat(Aspect.SUBSCRIPTIONS.read(copy)).isEmpty();
+
+      samples.change(copy, round);
+      Contents.ofData(samples, copy).assertAsIn(expected);
+      Contents.checkIndexes(copy);
+    }
+    source.run("DROP DATABASE copied WITH (FORCE)");
+    Contents.ofData(samples, source).assertAsIn(expected);
   }
 
   private void restoreAs(String database) {

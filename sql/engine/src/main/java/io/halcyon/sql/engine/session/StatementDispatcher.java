@@ -275,7 +275,9 @@ record StatementDispatcher(
         yield Outcome.of(tag);
       }
       case PreparedStatement.OfDdl(ObjectStatement.CreateDatabase create) ->
-          Outcome.of(new DatabaseCreation(ddl, jobs).run(create, transaction, context));
+          Outcome.of(new DatabaseStatements(ddl, jobs).create(create, transaction, context));
+      case PreparedStatement.OfDdl(DataStatement.Update update) ->
+          Outcome.of(new DatabaseStatements(ddl, jobs).update(update, parameters, transaction, context));
       case PreparedStatement.OfDdl(var change) -> Outcome.of(ddl.run(change, transaction, context));
       case PreparedStatement.OfJob(var control) -> {
         if (transaction.mode().readAt() != null) {

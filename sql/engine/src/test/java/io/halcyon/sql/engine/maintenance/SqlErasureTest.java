@@ -20,6 +20,7 @@ import io.halcyon.sql.engine.catalog.CatalogCache;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -58,13 +59,16 @@ class SqlErasureTest {
     sql.run("create table t (n int, v text) with (placement = colocated)");
     sql.run("insert into t values (1, 'secret'); alter table t drop v");
     AtomicBoolean moved = new AtomicBoolean();
+    AtomicInteger catalogReads = new AtomicInteger();
     SqlErasure erasure =
         engine.erasure(
             new SqlErasure.Retry() {
               @Override
               public <R> R call(Supplier<R> step) {
                 R result = step.get();
-                if (result instanceof CatalogSnapshot && !moved.getAndSet(true)) {
+                // The second read finds the tables with dropped values.
+                if (result instanceof CatalogSnapshot && catalogReads.incrementAndGet() == 2) {
+                  moved.set(true);
                   sql.run("alter table t set (placement = spread)");
                 }
                 return result;
