@@ -14,6 +14,7 @@ import io.halcyon.sql.engine.catalog.CatalogLeases;
 import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.engine.catalog.SchemaChangeBarrier;
 import io.halcyon.sql.engine.catalog.TableCache;
+import io.halcyon.sql.engine.job.JobLease;
 import io.halcyon.sql.engine.job.JobRunner;
 import io.halcyon.sql.engine.job.JobRunners;
 import io.halcyon.sql.engine.job.RunningJob;
@@ -23,9 +24,9 @@ import io.halcyon.sql.engine.maintenance.BackgroundMaintenance;
 import io.halcyon.sql.engine.maintenance.SqlErasure;
 import io.halcyon.sql.engine.maintenance.VectorRetraining;
 import io.halcyon.sql.engine.schemachange.Backfills;
+import io.halcyon.sql.engine.schemachange.DatabaseCopy;
 import io.halcyon.sql.engine.schemachange.IndexRebuilds;
 import io.halcyon.sql.engine.schemachange.JobAttempt;
-import io.halcyon.sql.engine.job.JobLease;
 import io.halcyon.sql.engine.schemachange.JobControl;
 import io.halcyon.sql.engine.schemachange.JobSession;
 import io.halcyon.sql.engine.schemachange.Jobs;
@@ -45,6 +46,7 @@ import io.halcyon.sql.memory.SpillSpace;
 import io.halcyon.sql.monitor.LocalStatistics;
 import io.halcyon.sql.notify.NotificationFeed;
 import io.halcyon.sql.notify.SessionNotifications;
+import io.halcyon.sql.restore.DatabaseCopyRunner;
 import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -203,6 +205,17 @@ public final class DistributedSqlEngine implements SqlEngine {
   /// Registers the kinds of jobs that need only the engine.
   private void registerJobRunners(JobRunners runners) {
     runners.register(JobKind.SUBSCRIPTION, JobRunner.releasingLease(this::runSubscription));
+    runners.register(
+        DatabaseCopy.KIND,
+        new DatabaseCopyRunner(
+            storage,
+            catalogs,
+            this::changeCatalog,
+            sequences,
+            statistics,
+            this::analyzeSoon,
+            memory,
+            clock));
   }
 
   /// Tells the engine how many routers share the writes, including this one.
@@ -250,13 +263,7 @@ public final class DistributedSqlEngine implements SqlEngine {
 
   private void runSubscription(RunningJob<Integer> job) {
     new SubscriptionWorker(
-            storage,
-            catalogs,
-            sources,
-            this::openSession,
-            config.subscriber(),
-            clock,
-            job)
+            storage, catalogs, sources, this::openSession, config.subscriber(), clock, job)
         .run();
   }
 

@@ -25,7 +25,8 @@ record CopyCheckpoint(long timestamp, List<Integer> shadowIds, int cursorAt, int
   }
 
   static CopyCheckpoint of(RunningJob<?> job) {
-    return Objects.requireNonNullElse(job.progress().checkpointAs(CopyCheckpoint.class), notStarted(0));
+    return Objects.requireNonNullElse(
+        job.progress().checkpointAs(CopyCheckpoint.class), notStarted(0));
   }
 
   static CopyCheckpoint notStarted(int restarts) {
@@ -47,6 +48,11 @@ record CopyCheckpoint(long timestamp, List<Integer> shadowIds, int cursorAt, int
     if (cursorAt != 0) {
       transaction.delete(cursorKey(cursorAt));
     }
+  }
+
+  /// Also removes a cursor that an attempt has stored without learning that it had.
+  void removeAllCursors(StorageWrites transaction) {
+    shadowIds.forEach(shadowId -> transaction.delete(cursorKey(shadowId)));
   }
 
   private static byte[] cursorKey(int shadowId) {

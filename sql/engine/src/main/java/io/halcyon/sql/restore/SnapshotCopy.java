@@ -59,6 +59,7 @@ final class SnapshotCopy {
   private final TemplateCopy template;
   private final Map<Integer, Integer> storageIds = new HashMap<>();
   private JobProgress progress;
+  private boolean resumed;
   private long keepAliveDueNanos;
   private long renewalDueNanos;
 
@@ -76,7 +77,11 @@ final class SnapshotCopy {
   }
 
   private SnapshotCopy(
-      DatabaseCopyRunner engine, RunningJob<DatabaseCopy> job, StorageTransaction snapshot, long timestamp, TemplateCopy template) {
+      DatabaseCopyRunner engine,
+      RunningJob<DatabaseCopy> job,
+      StorageTransaction snapshot,
+      long timestamp,
+      TemplateCopy template) {
     this.engine = engine;
     this.storage = engine.storage();
     this.job = job;
@@ -131,6 +136,7 @@ final class SnapshotCopy {
   /// An earlier attempt, also one of this owner, may still have writes in flight. They repeat what
   /// this attempt writes, but must not overwrite a row of the published database.
   private void resume() {
+    resumed = true;
     long earlierWritesUntil = job.leasedUntil();
     Iterator<Integer> shadowIds = checkpoint().shadowIds().iterator();
     template.locations().keySet().forEach(id -> storageIds.put(id, shadowIds.next()));
@@ -150,7 +156,9 @@ final class SnapshotCopy {
     }
     try (KeyLoad load = storage.load(job::leasedUntil)) {
       for (List<SequenceDescriptor> some :
-          template.sequences().stream().gather(Gatherers.windowFixed(SEQUENCES_PER_READ)).toList()) {
+          template.sequences().stream()
+              .gather(Gatherers.windowFixed(SEQUENCES_PER_READ))
+              .toList()) {
         heartbeat();
         engine.sequences().copyPositions(some, snapshot, this::shadowOf, load);
       }
@@ -160,13 +168,21 @@ final class SnapshotCopy {
 
   private void copyTables(List<TableDescriptor> tables) {
     var throttle =
-        BackfillThrottle.of(job.job().asker().session().services().settings(), job.lease().run().setbacks());
+        BackfillThrottle.of(
+            job.job().asker().session().services().settings(), job.lease().run().setbacks());
     KeyLoad load = storage.load(job::leasedUntil);
     if (throttle.isLimited()) {
       load.expectShortRuns();
     }
     try (var copy =
-        new StorageCopy(storage, tables, this::shadowOf, load, engine.memory(), job::leasedUntil, this::heartbeat)) {
+        new StorageCopy(
+            storage,
+            tables,
+            this::shadowOf,
+            load,
+            engine.memory(),
+            job::leasedUntil,
+            this::heartbeat)) {
       byte[] next =
           checkpoint().cursorAt() == 0
               ? copy.source().start()
@@ -180,7 +196,8 @@ final class SnapshotCopy {
         next = copyRun(copy, next, throttle);
         if (next != null) {
           saveCursor(copy.targetOf(next), next, tables);
-          sleep(throttle.pauseAfter(progress.rows() - keysBefore, Duration.ofNanos(nanos() - since)));
+          sleep(
+              throttle.pauseAfter(progress.rows() - keysBefore, Duration.ofNanos(nanos() - since)));
         }
       }
     }
@@ -200,11 +217,13 @@ final class SnapshotCopy {
             () ->
                 copy.isFull()
                     || job.isPaused()
-                    || throttle.endsRun(copy.keysRead() - keysBefore, Duration.ofNanos(nanos() - since), false),
+                    || throttle.endsRun(
+                        copy.keysRead() - keysBefore, Duration.ofNanos(nanos() - since), false),
             _ -> heartbeat());
     JobProgress reached =
         progress.withCounts(
-            progress.rows() + copy.keysRead() - keysBefore, progress.bytes() + copy.bytesRead() - bytesBefore);
+            progress.rows() + copy.keysRead() - keysBefore,
+            progress.bytes() + copy.bytesRead() - bytesBefore);
     if (reached.bytes() >= CHECKED_BYTES_MIN) {
       storage.placement().checkDiskSpace(Set.copyOf(template.locations().values()));
     }
@@ -220,9 +239,12 @@ final class SnapshotCopy {
       expected += known == null || table.partitioned() ? 0 : known.rows() * table.indexes().size();
     }
     // Statistics may be stale or missing.
-    Double fraction = expected == 0 ? null : Math.min(0.99, (double) progress.rows() / (double) expected);
+    Double fraction =
+        expected == 0 ? null : Math.min(0.99, (double) progress.rows() / (double) expected);
     save(transaction ->
-        progress.withFraction(fraction).withCheckpoint(checkpoint().moveCursor(transaction, shadowId, next)));
+        progress
+            .withFraction(fraction)
+            .withCheckpoint(checkpoint().moveCursor(transaction, shadowId, next)));
   }
 
   private void publish() {
@@ -230,7 +252,8 @@ final class SnapshotCopy {
     for (int conflicts = 1; ; conflicts++) {
       awaitRunning();
       try {
-        List<TableDescriptor> unanalyzed = engine.changer().changeCatalog(transaction -> write(transaction, loaded));
+        List<TableDescriptor> unanalyzed =
+            engine.changer().changeCatalog(transaction -> write(transaction, loaded));
         if (progress.rows() >= ANALYZED_KEYS_MIN) {
           engine.analyzeSoon().accept(Lists.map(unanalyzed, TableDescriptor::id));
         }
@@ -263,7 +286,11 @@ final class SnapshotCopy {
     if (!StorageIdAllocator.publishAll(transaction, storageIds.values())) {
       throw expired();
     }
-    checkpoint().removeCursor(transaction);
+    if (resumed) {
+      checkpoint().removeAllCursors(transaction);
+    } else {
+      checkpoint().removeCursor(transaction);
+    }
     return loaded.write(transaction, current, owner, storage.clusterVersion());
   }
 

@@ -83,12 +83,15 @@ class DatabaseCopyTest {
   }
 
   private List<byte[]> dataKeys() {
-    return storage.committed().keySet().stream().filter(key -> !SavedCatalog.contains(key)).toList();
+    return storage.committed().keySet().stream()
+        .filter(key -> !SavedCatalog.contains(key))
+        .toList();
   }
 
   private void assertFailsLeavingNothing(SessionRunner session, String options, String state) {
     List<byte[]> before = dataKeys();
-    assertThat(session.sqlState("create database copy template source " + options)).isEqualTo(state);
+    assertThat(session.sqlState("create database copy template source " + options))
+        .isEqualTo(state);
     var _ = new EngineRunner(storage).maintenance().removeUnused();
     assertThat(dataKeys()).containsExactlyElementsOf(before);
     assertThat(storage.readSnapshot(StorageIdAllocator::listUnreferenced)).isEmpty();
@@ -98,13 +101,15 @@ class DatabaseCopyTest {
   void theCopyIsIndependentAndContinuesItsSequences() {
     SessionRunner copy = copy("");
 
-    assertThat(copy.run("insert into t (v) values ('a'), ('b') returning id")).containsExactly("101", "102");
+    assertThat(copy.run("insert into t (v) values ('a'), ('b') returning id"))
+        .containsExactly("101", "102");
     assertThat(copy.sqlState("insert into t (v) values ('v1')")).isEqualTo("23505");
     assertThat(source.run("insert into t (v) values ('a') returning id")).containsExactly("101");
     admin.run("drop database source");
     storage.passTime(1);
     var _ = new EngineRunner(storage).maintenance().removeUnused();
-    assertThat(copy.run("select count(*), bt_index_check('t_v_key') from t")).containsExactly("102,");
+    assertThat(copy.run("select count(*), bt_index_check('t_v_key') from t"))
+        .containsExactly("102,");
     assertThat(admin.run("select kind, status, target, rows_done from halcyon_jobs"))
         .containsExactly("database copy,succeeded,copy,200");
   }
@@ -112,7 +117,9 @@ class DatabaseCopyTest {
   @Test
   void fiftySmallTablesTakeAFewCommitsAndRequests() {
     for (int i = 1; i < 50; i++) {
-      source.run("create table t%d (id serial primary key, v text unique); insert into t%1$d (v) values ('a')".formatted(i));
+      source.run(
+          "create table t%d (id serial primary key, v text unique); insert into t%1$d (v) values ('a')"
+              .formatted(i));
     }
     storage.rangesPage = Integer.MAX_VALUE;
     admin.run("create database warm template source");
@@ -140,7 +147,8 @@ class DatabaseCopyTest {
     admin.run("create database second template postgres");
     admin.run("create database third template empty");
 
-    assertThat(in("second").run("insert into here values (2); table public.here")).containsExactly("1", "2");
+    assertThat(in("second").run("insert into here values (2); table public.here"))
+        .containsExactly("1", "2");
     assertThat(admin.run("table here")).containsExactly("1");
     assertThat(in("third").sqlState("create table public.t ()")).isNull();
   }
@@ -149,13 +157,15 @@ class DatabaseCopyTest {
   void changesAfterTheSnapshotStayInTheTemplate() {
     duringCopy(() -> {
       source.run("alter table t set (placement = spread)");
-      source.run("alter table t add w int; delete from t; create table late (); select setval('t_id_seq', 1)");
+      source.run(
+          "alter table t add w int; delete from t; create table late (); select setval('t_id_seq', 1)");
       in("halcyon").run("drop database source");
     });
 
     SessionRunner copy = copy("");
 
-    assertThat(copy.run("select count(*), max(id), nextval('t_id_seq'), to_regclass('late') from t"))
+    assertThat(
+            copy.run("select count(*), max(id), nextval('t_id_seq'), to_regclass('late') from t"))
         .containsExactly("100,100,101,NULL");
     assertThat(copy.run("select * from t where id = 1")).containsExactly("1,v1");
   }
@@ -169,9 +179,12 @@ class DatabaseCopyTest {
     as("maker").run("alter database source is_template true allow_connections false");
 
     assertThat(as("other").sqlState("create database b template source")).isNull();
-    assertThat(as("other").sqlState("create database c template source owner maker")).isEqualTo("42501");
+    assertThat(as("other").sqlState("create database c template source owner maker"))
+        .isEqualTo("42501");
     assertThat(as("clerk").sqlState("create database c template source")).isEqualTo("42501");
-    assertThat(admin.run("select datname, datdba::regrole, datistemplate, datallowconn from pg_database where oid > 5 order by 1"))
+    assertThat(
+            admin.run(
+                "select datname, datdba::regrole, datistemplate, datallowconn from pg_database where oid > 5 order by 1"))
         .containsExactly("a,maker,f,t", "b,other,f,t", "source,maker,t,f");
   }
 
@@ -186,7 +199,8 @@ class DatabaseCopyTest {
 
   @Test
   void aSuperuserSetsTheFlagsByUpdatingPgDatabase() {
-    String mark = "update pg_database set datistemplate = true, datallowconn = false where datname = 'source'";
+    String mark =
+        "update pg_database set datistemplate = true, datallowconn = false where datname = 'source'";
     String flags = "select datistemplate, datallowconn from pg_database where datname = 'source'";
     assertThat(as("maker").sqlState(mark)).isEqualTo("42501");
     admin.run("begin; %s; rollback".formatted(mark));
@@ -208,7 +222,8 @@ class DatabaseCopyTest {
             "explain analyze " + mark)) {
       assertThat(admin.sqlState(other)).as(other).isIn("0A000", "42501");
     }
-    admin.run("create table pg_database (datname text, datistemplate bool); insert into public.pg_database values ('source')");
+    admin.run(
+        "create table pg_database (datname text, datistemplate bool); insert into public.pg_database values ('source')");
     admin.run("update public.pg_database set datistemplate = true where datname = 'source'");
     assertThat(admin.run("table public.pg_database")).containsExactly("source,t");
     assertThat(admin.run(flags)).containsExactly("f,f");
@@ -288,7 +303,8 @@ class DatabaseCopyTest {
 
     assertThat(admin.sqlState("create database copy template source")).isEqualTo("55000");
     assertThat(admin.sqlState("alter database source is_template true")).isEqualTo("55000");
-    assertThat(admin.sqlState("create database copy template template1 is_template false")).isNull();
+    assertThat(admin.sqlState("create database copy template template1 is_template false"))
+        .isNull();
   }
 
   @Test
@@ -298,7 +314,9 @@ class DatabaseCopyTest {
     admin.run("create database a template english");
     admin.run("create database b template english lc_collate 'en_US.UTF-8' encoding 'UTF8'");
 
-    assertThat(List.of("a", "b")).flatMap(name -> in(name).run("select 'a' < 'B'")).containsExactly("t", "t");
+    assertThat(List.of("a", "b"))
+        .flatMap(name -> in(name).run("select 'a' < 'B'"))
+        .containsExactly("t", "t");
   }
 
   @Test
@@ -311,23 +329,28 @@ class DatabaseCopyTest {
         create table names as select 't'::regclass as tab, 1 as n from t
         """);
     source.run("analyze");
-    String statistics = "select tablename, attname, n_distinct, most_common_vals::text from pg_stats where attname <> 'tab' order by 1, 2";
+    String statistics =
+        "select tablename, attname, n_distinct, most_common_vals::text from pg_stats where attname <> 'tab' order by 1, 2";
 
     admin.run("create database copy template source");
 
     EngineRunner copy = new EngineRunner(storage).in("copy");
     copy.statistics().read();
     copy.statistics().readValues(table("copy", "pinned").id());
-    assertThat(copy.run(statistics)).isEqualTo(source.run(statistics)).contains("pinned,v,1,{secret}");
+    assertThat(copy.run(statistics))
+        .isEqualTo(source.run(statistics))
+        .contains("pinned,v,1,{secret}");
     assertThat(copy.run("select distinct tab::text from names")).containsExactly("t");
     assertThat(table("copy", "wide").location()).isEqualTo(StorageLocation.SPREAD);
     assertThat(table("copy", "t").colocated()).isTrue();
     assertThat(table("copy", "t").location()).isNotEqualTo(table("source", "t").location());
-    storage.committed().forEach((key, value) -> {
-      if (new String(value, ISO_8859_1).contains("secret")) {
-        assertThat(StoredKey.group(key)).isEqualTo(table("source", "pinned").group());
-      }
-    });
+    storage
+        .committed()
+        .forEach((key, value) -> {
+          if (new String(value, ISO_8859_1).contains("secret")) {
+            assertThat(StoredKey.group(key)).isEqualTo(table("source", "pinned").group());
+          }
+        });
   }
 
   @Test
@@ -338,12 +361,15 @@ class DatabaseCopyTest {
     source.run("alter table t set (placement = colocated)");
     SessionRunner pinned = copy("tablespace eu is_template true");
 
-    assertThat(as("other").sqlState("create database a template copy tablespace us")).isEqualTo("42501");
+    assertThat(as("other").sqlState("create database a template copy tablespace us"))
+        .isEqualTo("42501");
     as("other").run("create database a template copy");
     admin.run("create database b template copy tablespace us");
 
     assertThat(pinned.run("select count(*) from t")).containsExactly("100");
-    assertThat(List.of("copy", "a", "b")).map(name -> table(name, "t").group()).containsExactly(1, 1, 2);
+    assertThat(List.of("copy", "a", "b"))
+        .map(name -> table(name, "t").group())
+        .containsExactly(1, 1, 2);
   }
 
   @Test
@@ -372,7 +398,8 @@ class DatabaseCopyTest {
   void aLargeCopyStopsBeforeItFillsADisk() {
     storage.placement().diskFull = true;
     admin.run("create database small template source");
-    source.run("create table big as select string_agg(md5(n::text || m), '') from generate_series(1, 3000) n, generate_series(1, 200) m group by m");
+    source.run(
+        "create table big as select string_agg(md5(n::text || m), '') from generate_series(1, 3000) n, generate_series(1, 200) m group by m");
 
     assertFailsLeavingNothing(admin, "", "53100");
   }
@@ -391,11 +418,15 @@ class DatabaseCopyTest {
   @Test
   void theCopyStartsOverIfItsRoleIsDropped() {
     source.run("alter table t owner to clerk");
-    duringCopy(() -> source.run("reassign owned by clerk to other; drop role clerk; delete from t where id > 1"));
+    duringCopy(() ->
+        source.run(
+            "reassign owned by clerk to other; drop role clerk; delete from t where id > 1"));
 
     SessionRunner copy = copy("");
 
-    assertThat(copy.run("select relowner::regrole, (select count(*) from t) from pg_class where relname = 't'"))
+    assertThat(
+            copy.run(
+                "select relowner::regrole, (select count(*) from t) from pg_class where relname = 't'"))
         .containsExactly("other,1");
   }
 
@@ -428,7 +459,8 @@ class DatabaseCopyTest {
 
     SessionRunner copy = copy("");
 
-    assertThat(copy.run("select count(*), bt_index_check('t_v_key') from t")).containsExactly("100,");
+    assertThat(copy.run("select count(*), bt_index_check('t_v_key') from t"))
+        .containsExactly("100,");
     assertThat(loaded).as("the first run is not repeated").hasValueLessThan(260);
     int id = table("copy", "t").storage();
     assertThat(dataKeys()).filteredOn(key -> ByteBuffer.wrap(key).getInt(1) == id).hasSize(200);
@@ -446,7 +478,10 @@ class DatabaseCopyTest {
     assertThat(erasure.hasEarlierShadowStorage()).isFalse();
     erasure.recordDropped();
     erasure.removeDropped(storage.now);
-    assertThat(storage.committed().values()).map(value -> new String(value, ISO_8859_1)).filteredOn(value -> value.contains("secret")).isEmpty();
+    assertThat(storage.committed().values())
+        .map(value -> new String(value, ISO_8859_1))
+        .filteredOn(value -> value.contains("secret"))
+        .isEmpty();
     assertThat(in("copy").run("select sum(n) from s")).containsExactly("3");
   }
 

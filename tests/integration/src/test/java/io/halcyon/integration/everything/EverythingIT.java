@@ -201,7 +201,8 @@ class EverythingIT {
 
     try (Connection opened = connect(cluster, "copied")) {
       Sql copy = Sql.over(opened);
-      Aspect[] copied = EnumSet.complementOf(EnumSet.of(Aspect.SUBSCRIPTIONS)).toArray(Aspect[]::new);
+      Aspect[] copied =
+          EnumSet.complementOf(EnumSet.of(Aspect.SUBSCRIPTIONS)).toArray(Aspect[]::new);
       Contents.ofCatalog(copy, copied).with(Contents.ofData(samples, copy)).assertAsIn(earlier);
       assertThat(Aspect.SUBSCRIPTIONS.read(copy)).isEmpty();
 

@@ -30,7 +30,8 @@ public record DatabaseFlagUpdate(Expression name, List<Option> options) {
         || update.with() != null
         || !update.from().isEmpty()
         || !update.returning().isEmpty()
-        || !(update.where() instanceof Expression.Binary(_, var operator, Expression.ColumnRef column, var name))
+        || !(update.where()
+            instanceof Expression.Binary(_, var operator, Expression.ColumnRef column, var name))
         || !operator.equals(OperatorName.of("="))
         || !column.parts().equals(List.of("datname"))
         || !(name instanceof Expression.StringLiteral
@@ -53,7 +54,11 @@ public record DatabaseFlagUpdate(Expression name, List<Option> options) {
   }
 
   /// Prepares an update as DDL; returns null unless it is one of these.
-  static @Nullable PreparedStatement prepare(DataStatement.Update update, List<SqlType> declared, CatalogView view, SessionContext context) {
+  static @Nullable PreparedStatement prepare(
+      DataStatement.Update update,
+      List<SqlType> declared,
+      CatalogView view,
+      SessionContext context) {
     DatabaseFlagUpdate flags = of(update);
     if (flags == null || !ObjectLookup.isSystemTable(view, update.table().name())) {
       return null;
@@ -82,7 +87,10 @@ public record DatabaseFlagUpdate(Expression name, List<Option> options) {
 
   /// Returns the statement that it stands for; null if the name is NULL.
   public ObjectStatement.@Nullable AlterDatabase asDdl(@Nullable Object[] parameters) {
-    Object database = name instanceof Expression.StringLiteral literal ? literal.value() : parameters[0];
-    return database == null ? null : new ObjectStatement.AlterDatabase(name.at(), database.toString(), options);
+    Object database =
+        name instanceof Expression.StringLiteral literal ? literal.value() : parameters[0];
+    return database == null
+        ? null
+        : new ObjectStatement.AlterDatabase(name.at(), database.toString(), options);
   }
 }

@@ -88,6 +88,10 @@ public final class StatementPreparer {
               statement, declared, transaction.snapshot(), new PreparedStatement.OfAnalyze(vacuum));
       case MaintenanceStatement.ControlJob order ->
           withoutRows(order, List.of(), new PreparedStatement.OfJob(order));
+      case DataStatement.Update update ->
+          Objects.requireNonNullElseGet(
+              DatabaseFlagUpdate.prepare(update, declared, transaction.view(context), context),
+              () -> dml(update));
       case DataStatement change -> dml(change);
       case TableStatement.CreateTableAs as when as.source() instanceof Query query ->
           tableAs(as, query);

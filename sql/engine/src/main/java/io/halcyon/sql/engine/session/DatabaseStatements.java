@@ -25,7 +25,11 @@ import org.jspecify.annotations.Nullable;
 /// session's thread.
 record DatabaseStatements(DdlRunner ddl, JobControl jobs) {
   /// Runs a {@link DatabaseFlagUpdate}, and returns the command tag.
-  String update(DataStatement.Update update, @Nullable Object[] parameters, EngineTransaction transaction, SessionContext context) {
+  String update(
+      DataStatement.Update update,
+      @Nullable Object[] parameters,
+      EngineTransaction transaction,
+      SessionContext context) {
     WriteAccess.require(transaction, update);
     CatalogSnapshot catalog = transaction.confirmedSnapshot();
     if (!PrivilegeChecker.of(catalog, context).isSuperuser()) {
@@ -33,7 +37,8 @@ record DatabaseStatements(DdlRunner ddl, JobControl jobs) {
           .withHint("The owner of a database can use ALTER DATABASE.");
     }
     var alter = Objects.requireNonNull(DatabaseFlagUpdate.of(update)).asDdl(parameters);
-    if (alter == null || catalog.databases().stream().noneMatch(each -> each.name().equals(alter.name()))) {
+    if (alter == null
+        || catalog.databases().stream().noneMatch(each -> each.name().equals(alter.name()))) {
       return "UPDATE 0";
     }
     var _ = ddl.run(alter, transaction, context);
@@ -42,7 +47,10 @@ record DatabaseStatements(DdlRunner ddl, JobControl jobs) {
 
   /// Runs `CREATE DATABASE`, and returns the command tag. With a template, the session's
   /// transaction only checks the options, and a job creates the database.
-  String create(ObjectStatement.CreateDatabase create, EngineTransaction transaction, SessionContext context) {
+  String create(
+      ObjectStatement.CreateDatabase create,
+      EngineTransaction transaction,
+      SessionContext context) {
     String tag = ddl.run(create, transaction, context);
     CatalogSnapshot after = transaction.snapshot();
     DatabaseDescriptor created = after.requireDatabase(create.name());
@@ -59,12 +67,17 @@ record DatabaseStatements(DdlRunner ddl, JobControl jobs) {
     }
     RoleDescriptor role = PrivilegeChecker.of(after, context).role();
     var copy =
-        new DatabaseCopy(template.id(), created, after.owner(created.id()).id(), role == null ? 0 : role.id());
+        new DatabaseCopy(
+            template.id(), created, after.owner(created.id()).id(), role == null ? 0 : role.id());
     var _ = copy.authorizeIn(transaction.edit().base().whole());
     var submitter = Job.Submitter.of(context, ddl.database());
     // The job has transactions of its own.
     current.discard();
-    int id = jobs.submit(Printer.print(create), submitter, DatabaseCopy.KIND.task(copy, create.name(), copy.user()));
+    int id =
+        jobs.submit(
+            Printer.print(create),
+            submitter,
+            DatabaseCopy.KIND.task(copy, create.name(), copy.user()));
     var _ = jobs.await(id, current::isCancelled);
     return tag;
   }

@@ -277,7 +277,8 @@ record StatementDispatcher(
       case PreparedStatement.OfDdl(ObjectStatement.CreateDatabase create) ->
           Outcome.of(new DatabaseStatements(ddl, jobs).create(create, transaction, context));
       case PreparedStatement.OfDdl(DataStatement.Update update) ->
-          Outcome.of(new DatabaseStatements(ddl, jobs).update(update, parameters, transaction, context));
+          Outcome.of(
+              new DatabaseStatements(ddl, jobs).update(update, parameters, transaction, context));
       case PreparedStatement.OfDdl(var change) -> Outcome.of(ddl.run(change, transaction, context));
       case PreparedStatement.OfJob(var control) -> {
         if (transaction.mode().readAt() != null) {

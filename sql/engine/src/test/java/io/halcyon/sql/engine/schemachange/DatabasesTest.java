@@ -262,8 +262,7 @@ class DatabasesTest {
   void optionsThatCannotBeHonouredAreRefused() {
     first.run(
         "create database a template template0 encoding 'unicode' locale 'C' connection limit -1");
-    for (String option :
-        List.of("encoding latin1", "connection limit 3")) {
+    for (String option : List.of("encoding latin1", "connection limit 3")) {
       fails(first, "create database b " + option, "0A000");
     }
     fails(first, "create database postgres", "42P04");

@@ -84,7 +84,10 @@ class DatabaseCopyIT {
   private static Future<?> copyLater(String address, String name, int keysPerSecond) {
     return THREADS.submit(() -> {
       try (Connection session = Jdbc.connect(address)) {
-        run(session, "set job_rows_per_second = " + keysPerSecond, "create database %s template bank".formatted(name));
+        run(
+            session,
+            "set job_rows_per_second = " + keysPerSecond,
+            "create database %s template bank".formatted(name));
       }
       return true;
     });
@@ -98,7 +101,8 @@ class DatabaseCopyIT {
 
   /// Waits for a copy's job to meet a condition, and returns its id.
   private static String await(String database, String condition) throws Exception {
-    String query = "select job_id from halcyon_jobs where target = '%s' and %s".formatted(database, condition);
+    String query =
+        "select job_id from halcyon_jobs where target = '%s' and %s".formatted(database, condition);
     Eventually.holds(condition, PATIENCE, () -> !rows(bank, query).isEmpty());
     return rows(bank, query).getFirst();
   }
@@ -124,7 +128,8 @@ class DatabaseCopyIT {
           return true;
         });
     try {
-      Eventually.holds("transfers", PATIENCE, () -> !rows(bank, "select from log offset 30").isEmpty());
+      Eventually.holds(
+          "transfers", PATIENCE, () -> !rows(bank, "select from log offset 30").isEmpty());
       List<Future<?>> copies = new ArrayList<>();
       for (int i = 0; i < 6; i++) {
         copies.add(copyLater(cluster.routerPostgresAddress(), "worker" + i, 0));
@@ -156,7 +161,8 @@ class DatabaseCopyIT {
     run(bank, "resume job " + job);
     var _ = cluster.splitShard(cluster.splitShard(1));
 
-    assertThat(await("survivor", "finished is not null")).isEqualTo(await("survivor", "status = 'succeeded'"));
+    assertThat(await("survivor", "finished is not null"))
+        .isEqualTo(await("survivor", "status = 'succeeded'"));
     assertConsistent("survivor");
     try (Connection copy = connect("survivor")) {
       assertThat(rows(copy, "select count(*) from log")).isEqualTo(logged);
@@ -173,14 +179,17 @@ class DatabaseCopyIT {
       Jdbc.failsWith("57014", () -> run(session, "create database late template bank"));
     }
 
-    assertThat(rows(bank, "select from halcyon_jobs where target = 'late' and status <> 'canceled'")).isEmpty();
+    assertThat(
+            rows(bank, "select from halcyon_jobs where target = 'late' and status <> 'canceled'"))
+        .isEmpty();
     assertThat(rows(bank, "select from pg_database where datname = 'late'")).isEmpty();
   }
 
   @Test
   void aDriverMarksATemplateThroughPgDatabase() throws SQLException {
     run(bank, "create database marked");
-    try (PreparedStatement mark = bank.prepareStatement("update pg_database set datistemplate = true where datname = ?")) {
+    try (PreparedStatement mark =
+        bank.prepareStatement("update pg_database set datistemplate = true where datname = ?")) {
       for (String name : List.of("marked", "missing")) {
         mark.setString(1, name);
         mark.addBatch();
@@ -194,7 +203,8 @@ class DatabaseCopyIT {
   private static RouterConfig withShortLeases() {
     SqlConfig usual = SqlConfig.DEFAULT;
     return RouterConfig.DEFAULT
-        .withContacts(cluster.ports().nodes().stream().map(node -> "127.0.0.1:" + node.rpc()).toList())
+        .withContacts(
+            cluster.ports().nodes().stream().map(node -> "127.0.0.1:" + node.rpc()).toList())
         .withListen(new ListenConfig("127.0.0.1", 0, 0, 0))
         .withSql(
             new SqlConfig(
