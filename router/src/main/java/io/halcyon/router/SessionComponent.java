@@ -4,6 +4,7 @@ import io.halcyon.core.runtime.Randomness;
 import io.halcyon.router.feed.Feeds;
 import io.halcyon.router.metrics.RouterMetrics;
 import io.halcyon.router.peers.ClusterSessions;
+import io.halcyon.router.sql.ScheduledSessions;
 import io.halcyon.router.sql.SqlServices;
 import io.halcyon.router.sql.SqlSessions;
 import io.halcyon.sql.memory.PreparedMemory;
@@ -56,6 +57,8 @@ record SessionComponent(SqlServices services, SqlSessions grpcSessions, Feeds fe
         "halcyon.router.sql.sessions", "Open sessions of SQL over gRPC", grpcSessions::count);
     RouterGauges.register(metrics, sql.engine().memory());
     RouterGauges.register(metrics, services, sql.engine(), context.view());
+    sql.engine().schedules().start(new ScheduledSessions(services));
+    context.onClose(sql.engine().schedules()::close);
     return new SessionComponent(services, grpcSessions, feeds);
   }
 }

@@ -14,6 +14,7 @@ import io.halcyon.sql.engine.catalog.CatalogLeases;
 import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.engine.catalog.SchemaChangeBarrier;
 import io.halcyon.sql.engine.catalog.TableCache;
+import io.halcyon.sql.engine.cron.CronScheduler;
 import io.halcyon.sql.engine.job.JobRunner;
 import io.halcyon.sql.engine.job.JobRunners;
 import io.halcyon.sql.engine.job.RunningJob;
@@ -79,6 +80,7 @@ public final class DistributedSqlEngine implements SqlEngine {
   private final IndexRebuilds rebuilds;
   private final MigratedIndexes migrated;
   private final Spreader spreader;
+  private final CronScheduler schedules;
   private final NotificationFeed notifications;
   private final ProcessMemory memory;
   private final CatalogCache catalogs;
@@ -176,6 +178,7 @@ public final class DistributedSqlEngine implements SqlEngine {
               maintenance().removeUnusedIfIdle();
               rebuildIndexes();
             });
+    this.schedules = new CronScheduler(storage, catalogs, jobControl, this::openSession, clock);
     this.spreader =
         new Spreader(storage, catalogs, modifications, counters, jobs, config.spread(), clock);
     this.analyzer =
@@ -272,6 +275,7 @@ public final class DistributedSqlEngine implements SqlEngine {
         sequences,
         statistics,
         jobControl,
+        schedules::reports,
         memory,
         clock,
         new SessionNotifications(storage, notifications, database, config.statementBytesMax()),
@@ -405,6 +409,11 @@ public final class DistributedSqlEngine implements SqlEngine {
     return jobControl;
   }
 
+  /// Returns what runs the schedules of `pg_cron`.
+  public CronScheduler schedules() {
+    return schedules;
+  }
+
   /// Returns what spreads colocated tables.
   public Spreader spreader() {
     return spreader;
@@ -418,6 +427,7 @@ public final class DistributedSqlEngine implements SqlEngine {
 
   /// Starts the SQL part of an erasure. Blocks.
   public SqlErasure erasure(SqlErasure.Retry retry) {
+    retry.run(schedules::eraseErrors);
     var ddl = new ErasureDdl(catalogs, this::openSession, clock);
     return new SqlErasure(storage, catalogs, statistics, analyzer, maintenance, ddl, retry);
   }

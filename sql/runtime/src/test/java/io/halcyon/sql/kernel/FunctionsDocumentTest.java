@@ -59,8 +59,7 @@ class FunctionsDocumentTest {
               + "|time(stamp)?(tz)?|regclass|vector|array_to_vector|vector_(cmp|to_.*|l2_.*)"
               + "|int[48](inc|dec)|.*(larger|smaller|_statefunc)|numeric_.*|d(exp|log10?|round|trunc)"
               + "|money|macaddr8?|xml|(cash|macaddr8?)_cmp|bttidcmp"
-              + "|textlen|in_range|(not)?like|like_escape|similar(_to)?_escape|_pg_.*"
-              + "|halcyon_cron_.*");
+              + "|textlen|in_range|(not)?like|like_escape|similar(_to)?_escape|_pg_.*");
 
   /// Functions behind operators that users also call by name.
   private static final Pattern ALSO_CALLED_BY_NAME =
@@ -168,6 +167,8 @@ class FunctionsDocumentTest {
         .as("each function is in exactly one section")
         .isEqualTo(own.stream().map(Function::id).toList());
     Arrays.stream(Extension.values())
+        // Its built-in functions are internal, and its own page has the others.
+        .filter(extension -> extension != Extension.PG_CRON)
         .sorted(Comparator.comparing(Extension::sqlName))
         .forEach(extension ->
             sections.put(

@@ -54,6 +54,8 @@ public final class ObjectSamples {
     return List.of(
         inDatabase(
             Stream.of(Extension.values())
+                // A copy changes its tables, and PostgreSQL lacks it. ScheduledSqlIT covers it.
+                .filter(each -> each != Extension.PG_CRON)
                 .map(each ->
                     "CREATE EXTENSION IF NOT EXISTS \"%s\" CASCADE".formatted(each.sqlName()))
                 .collect(Collectors.joining(";\n"))),

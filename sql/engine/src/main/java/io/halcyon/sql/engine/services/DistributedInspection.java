@@ -14,6 +14,7 @@ import io.halcyon.sql.catalog.store.AdvisoryLockStore;
 import io.halcyon.sql.catalog.store.ColocationListing;
 import io.halcyon.sql.catalog.store.JobListing;
 import io.halcyon.sql.catalog.store.JobReport;
+import io.halcyon.sql.catalog.store.ScheduleReport;
 import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.catalog.store.StorageOrigin;
 import io.halcyon.sql.catalog.store.SubscriptionReport;
@@ -25,6 +26,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.Storage;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reports on stored data, and lists the records of the cluster that system views show.
@@ -33,10 +35,12 @@ record DistributedInspection(
     Storage storage,
     StatisticsCache statisticsCache,
     JobControl jobControl,
+    Supplier<List<ScheduleReport>> scheduleReports,
     IndexCheck indexCheck,
     SessionClock clock)
     implements StorageInspection,
         JobListing,
+        ScheduleReport.Listing,
         ColocationListing,
         SubscriptionReport.Listing,
         AdvisoryLockListing {
@@ -100,6 +104,11 @@ record DistributedInspection(
         storage,
         statement.view().snapshot(),
         statement.privileges().isSuperuser() && !statement.readsPast());
+  }
+
+  @Override
+  public List<ScheduleReport> schedules() {
+    return statement.privileges().isSuperuser() ? scheduleReports.get() : List.of();
   }
 
   @Override

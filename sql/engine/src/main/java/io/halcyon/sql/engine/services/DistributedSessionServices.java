@@ -5,6 +5,7 @@ import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.ScheduleReport;
 import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.context.AdvisoryLocking;
 import io.halcyon.sql.context.ClusterActivity;
@@ -44,6 +45,7 @@ import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.pgcatalog.deparse.DeparsedNames;
 import io.halcyon.sql.settings.FixedSettings;
 import io.halcyon.sql.storage.Storage;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -87,6 +89,7 @@ public final class DistributedSessionServices implements SessionServices, Waitin
       Sequences sequenceStore,
       StatisticsCache statistics,
       JobControl jobs,
+      Supplier<List<ScheduleReport>> schedules,
       ProcessMemory memory,
       PhysicalClock physicalClock,
       SessionNotifications notifications,
@@ -124,6 +127,7 @@ public final class DistributedSessionServices implements SessionServices, Waitin
             storage,
             statistics,
             jobs,
+            schedules,
             new IndexCheck(
                 transactions,
                 database,

@@ -156,8 +156,6 @@ CREATE TRIGGER bind_job AFTER UPDATE OF schedule, database, nodename OR DELETE O
   FOR EACH ROW EXECUTE FUNCTION cron.bind_job();
 CREATE TRIGGER bind_job_owner AFTER INSERT OR UPDATE OF username, active ON cron.job
   FOR EACH ROW EXECUTE FUNCTION cron.bind_job('owner');
-ALTER TABLE cron.job ENABLE ALWAYS TRIGGER prepare_job, ENABLE ALWAYS TRIGGER bind_job,
-  ENABLE ALWAYS TRIGGER bind_job_owner;
 
 CREATE FUNCTION cron.is_superuser(username text) RETURNS boolean
 LANGUAGE sql STABLE SET search_path = pg_catalog AS $$
@@ -197,14 +195,17 @@ BEGIN
   RETURN stored.jobid;
 END $$;
 
+-- The functions from here on set the replication role, because they need the triggers.
 CREATE FUNCTION cron.schedule(schedule text, command text) RETURNS bigint
-LANGUAGE plpgsql STRICT SECURITY DEFINER SET search_path = pg_catalog AS $$
+LANGUAGE plpgsql STRICT SECURITY DEFINER
+SET search_path = pg_catalog SET session_replication_role = origin AS $$
 BEGIN
   RETURN cron.put_job(NULL, schedule, command, current_database(), NULL, true);
 END $$;
 
 CREATE FUNCTION cron.schedule(job_name text, schedule text, command text) RETURNS bigint
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $$
+LANGUAGE plpgsql SECURITY DEFINER
+SET search_path = pg_catalog SET session_replication_role = origin AS $$
 BEGIN
   IF job_name IS NULL THEN
     RAISE null_value_not_allowed USING MESSAGE = 'job_name can not be NULL';
@@ -214,7 +215,8 @@ END $$;
 
 CREATE FUNCTION cron.schedule_in_database(job_name text, schedule text, command text,
   database text, username text DEFAULT NULL, active boolean DEFAULT true) RETURNS bigint
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $$
+LANGUAGE plpgsql SECURITY DEFINER
+SET search_path = pg_catalog SET session_replication_role = origin AS $$
 BEGIN
   IF job_name IS NULL THEN
     RAISE null_value_not_allowed USING MESSAGE = 'job_name can not be NULL';
@@ -224,7 +226,8 @@ END $$;
 
 CREATE FUNCTION cron.alter_job(job_id bigint, schedule text DEFAULT NULL, command text DEFAULT NULL,
   database text DEFAULT NULL, username text DEFAULT NULL, active boolean DEFAULT NULL) RETURNS void
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $$
+LANGUAGE plpgsql SECURITY DEFINER
+SET search_path = pg_catalog SET session_replication_role = origin AS $$
 #variable_conflict use_column
 DECLARE
   caller text := halcyon_cron_caller();
@@ -261,7 +264,8 @@ BEGIN
 END $$;
 
 CREATE FUNCTION cron.unschedule(job_id bigint) RETURNS boolean
-LANGUAGE plpgsql STRICT SECURITY DEFINER SET search_path = pg_catalog AS $$
+LANGUAGE plpgsql STRICT SECURITY DEFINER
+SET search_path = pg_catalog SET session_replication_role = origin AS $$
 DECLARE
   caller text := halcyon_cron_caller();
 BEGIN
@@ -273,7 +277,8 @@ BEGIN
 END $$;
 
 CREATE FUNCTION cron.unschedule(job_name text) RETURNS boolean
-LANGUAGE plpgsql STRICT SECURITY DEFINER SET search_path = pg_catalog AS $$
+LANGUAGE plpgsql STRICT SECURITY DEFINER
+SET search_path = pg_catalog SET session_replication_role = origin AS $$
 DECLARE
   caller text := halcyon_cron_caller();
 BEGIN
