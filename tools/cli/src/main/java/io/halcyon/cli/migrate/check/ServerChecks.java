@@ -97,6 +97,11 @@ final class ServerChecks {
               "Disable it before the cutover, and create it in Halcyon afterwards."),
           new Rule(
               false,
+              "select 'cron.job', 'pg_cron' from pg_extension where extname = 'pg_cron'",
+              "the jobs of pg_cron and their history are not copied",
+              "Deactivate the jobs before the cutover, and schedule them in Halcyon afterwards."),
+          new Rule(
+              false,
               "select 'publication ' || pubname from pg_publication"
                   + " where pubname !~ '^halcyon_migration_'",
               "it is not copied; if it is FOR ALL TABLES, it also publishes the schema halcyon_migration",
