@@ -294,6 +294,12 @@ public final class DistributedSqlEngine implements SqlEngine {
     }
   }
 
+  /// Returns whether the catalog lease shows that a version is still current. Never blocks.
+  public boolean isLeased(long catalogVersion) {
+    var lease = leases.current();
+    return lease != null && lease.version() == catalogVersion;
+  }
+
   @Override
   public EngineSession open(int database) {
     return openSession(database);
