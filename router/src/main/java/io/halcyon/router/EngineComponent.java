@@ -8,6 +8,7 @@ import io.halcyon.router.admin.PlacementRules;
 import io.halcyon.router.admin.SqlPlacement;
 import io.halcyon.router.admin.TableMoves;
 import io.halcyon.router.bulk.BulkAccess;
+import io.halcyon.router.destination.Destinations;
 import io.halcyon.router.notify.ClusterNotifications;
 import io.halcyon.router.replication.SlotProtections;
 import io.halcyon.router.replication.Slots;
@@ -32,7 +33,8 @@ record EngineComponent(
     Access access,
     EventLoopTimeouts timeouts,
     StatementLog statements,
-    Slots slots) {
+    Slots slots,
+    Destinations destinations) {
 
   static EngineComponent start(
       RouterContext context, DispatchComponent dispatch, ClusterComponent cluster) {
@@ -75,7 +77,12 @@ record EngineComponent(
             config.sql().replication().slotLease());
     slots.start();
     context.onClose(slots::close);
-    return new EngineComponent(bulk, storage, engine, access, timeouts, statements, slots);
+    Destinations destinations =
+        new Destinations(config.destinations(), cluster.peers(), context.identity()::shownAddress);
+    context.onClose(destinations::close);
+    engine.jobControl().runners().listDestinations(destinations.list());
+    return new EngineComponent(
+        bulk, storage, engine, access, timeouts, statements, slots, destinations);
   }
 
   /// Starts the schema change jobs and the spreading of tables. Call it last, so that they close

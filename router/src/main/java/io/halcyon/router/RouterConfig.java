@@ -2,6 +2,7 @@ package io.halcyon.router;
 
 import io.halcyon.core.config.Describe;
 import io.halcyon.router.console.ConsoleConfig;
+import io.halcyon.router.destination.DestinationsConfig;
 import io.halcyon.router.dispatch.RetryConfig;
 import io.halcyon.router.kv.AdmissionConfig;
 import io.halcyon.router.kv.KvConfig;
@@ -33,6 +34,7 @@ import java.util.Map;
 /// @param auditAccess whether it is written down who uses which data
 /// @param connectionAgeMax after which a gRPC client reconnects; zero for never
 /// @param labels where it is
+/// @param destinations where its jobs write and read
 @Describe("The router.")
 public record RouterConfig(
     @Describe("Where the router listens.") ListenConfig listen,
@@ -69,7 +71,9 @@ public record RouterConfig(
                 + "`http://collector:4318/v1/traces`; empty for no traces.")
         String traceEndpoint,
     @Describe("Fraction of the requests without a `traceparent` that are traced.")
-        double traceSampleRatio) {
+        double traceSampleRatio,
+    @Describe("The destinations of backups and feeds (docs/operate/jobs.md).")
+        DestinationsConfig destinations) {
 
   private static final Duration CONNECTION_AGE_DEFAULT = Duration.ofMinutes(5);
   private static final double TRACE_SAMPLE_RATIO_DEFAULT = 0.001;
@@ -92,7 +96,8 @@ public record RouterConfig(
           CONNECTION_AGE_DEFAULT,
           Map.of(),
           "",
-          TRACE_SAMPLE_RATIO_DEFAULT);
+          TRACE_SAMPLE_RATIO_DEFAULT,
+          DestinationsConfig.DEFAULT);
 
   private static final int CONNECTIONS_MAX = 64;
 
@@ -148,7 +153,8 @@ public record RouterConfig(
         age,
         labels,
         traceEndpoint,
-        traceSampleRatio);
+        traceSampleRatio,
+        destinations);
   }
 
   /// Returns a copy with the given labels.
@@ -171,7 +177,32 @@ public record RouterConfig(
         connectionAgeMax,
         others,
         traceEndpoint,
-        traceSampleRatio);
+        traceSampleRatio,
+        destinations);
+  }
+
+  /// Returns a copy with the given destinations.
+  public RouterConfig withDestinations(DestinationsConfig others) {
+    return new RouterConfig(
+        listen,
+        tls,
+        contacts,
+        connectionsPerNode,
+        closeGrace,
+        retry,
+        admission,
+        kv,
+        transactions,
+        watch,
+        sql,
+        postgres,
+        console,
+        auditAccess,
+        connectionAgeMax,
+        labels,
+        traceEndpoint,
+        traceSampleRatio,
+        others);
   }
 
   /// Returns a copy with the given contacts.
@@ -229,6 +260,7 @@ public record RouterConfig(
         connectionAgeMax,
         labels,
         traceEndpoint,
-        traceSampleRatio);
+        traceSampleRatio,
+        destinations);
   }
 }

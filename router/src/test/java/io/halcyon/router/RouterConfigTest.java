@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.core.config.ConfigDocument;
 import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.router.console.ConsoleConfig;
+import io.halcyon.router.destination.DestinationsConfig;
 import io.halcyon.router.dispatch.RetryConfig;
 import io.halcyon.router.kv.AdmissionConfig;
 import io.halcyon.router.kv.KvConfig;
@@ -45,6 +46,12 @@ class RouterConfigTest {
           labels: {region: eu}
           trace-endpoint: http://127.0.0.1:4318/v1/traces
           trace-sample-ratio: 0.5
+          destinations:
+            locations: {b: "s3://b/p"}
+            credential-files: {b: /c}
+            key-files: {b: /k}
+            endpoints: {b: "http://127.0.0.1:9"}
+            regions: {b: r}
           audit-access: true
           console: {https-port: 42, slow-statement: 43ms}
           retry: {backoff-min: 2ms, backoff-max: 3ms, attempt-timeout: 4s, attempts-max: 5}
@@ -168,7 +175,13 @@ class RouterConfigTest {
                 Duration.ofSeconds(45),
                 Map.of("region", "eu"),
                 "http://127.0.0.1:4318/v1/traces",
-                0.5));
+                0.5,
+                new DestinationsConfig(
+                    Map.of("b", "s3://b/p"),
+                    Map.of("b", "/c"),
+                    Map.of("b", "/k"),
+                    Map.of("b", "http://127.0.0.1:9"),
+                    Map.of("b", "r"))));
   }
 
   @Test

@@ -25,6 +25,8 @@ public final class PeerRequestHandler implements Function<RouterQuestion, Router
   private final ClusterStatistics statistics;
   private final SharedSettings settings;
   private final Supplier<OldReaders> oldReaders;
+  private volatile Function<RouterQuestion.CheckDestination, String> destinations =
+      _ -> "a router is starting";
 
   public PeerRequestHandler(
       OpenSessions sessions,
@@ -39,6 +41,11 @@ public final class PeerRequestHandler implements Function<RouterQuestion, Router
     this.sessions = sessions;
     this.transactionAdmin = transactionAdmin;
     this.statistics = statistics;
+  }
+
+  /// Sets what answers checks of destinations. Called before requests are served.
+  public void checkDestinationsWith(Function<RouterQuestion.CheckDestination, String> check) {
+    destinations = check;
   }
 
   ClusterStatistics statistics() {
@@ -60,6 +67,8 @@ public final class PeerRequestHandler implements Function<RouterQuestion, Router
       case GET_APPLIED_SETTINGS -> answer.mergeFrom(settings.applied());
       case CONSOLE_REPORT -> answer.setConsoleReport(console.apply(question.getConsoleReport()));
       case LIST_OLD_READERS -> answer.setOldReaders(oldReaders.get());
+      case CHECK_DESTINATION ->
+          answer.setDestinationProblem(destinations.apply(question.getCheckDestination()));
       case SIGNAL_SESSION -> answer.setSignalled(signal(question.getSignalSession()));
       case LIST_TRANSACTIONS -> answer.addAllTransactions(transactionAdmin.listAll().join());
       case GET_TRANSACTION ->

@@ -151,6 +151,11 @@ public final class DdlExecutor {
   private String dispatch(Statement statement, boolean autocommit) {
     return switch (statement) {
       case RoleStatement.DropOwned owned -> new DropExecutor(editor).dropOwned(owned);
+      case RoleStatement.GrantDestinations grant -> {
+        // A router of the previous release would drop the grant with its next change of the role.
+        editor.storage().requireFinalized("a privilege on a destination");
+        yield new RoleChanges(editor.transaction(), editor.session()).run(grant);
+      }
       case RoleStatement role -> new RoleChanges(editor.transaction(), editor.session()).run(role);
       case TableStatement.CreateTable create -> new CreateTableExecutor(editor).create(create);
       case TableStatement.CreateIndex create ->

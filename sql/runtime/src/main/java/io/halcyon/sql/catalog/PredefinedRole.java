@@ -24,7 +24,9 @@ public enum PredefinedRole {
   /// Has `SELECT` on all relations, and `USAGE` on all schemas.
   READ_ALL_DATA(6181),
   /// Has `INSERT`, `UPDATE` and `DELETE` on all relations, and `USAGE` on all schemas.
-  WRITE_ALL_DATA(6182);
+  WRITE_ALL_DATA(6182),
+  /// Halcyon's own: starts backups to any destination. Only a superuser grants it.
+  START_BACKUP(9_070);
 
   /// The roles as a new cluster has them.
   static final List<RoleDescriptor> INITIAL =

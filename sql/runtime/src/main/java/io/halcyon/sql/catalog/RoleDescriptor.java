@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// @param forgone the privileges that have been revoked from it on objects that it owns, and from
 ///   {@link #PUBLIC} on types
 /// @param entries the privileges that are not {@linkplain AclEntry#plain plain}
+/// @param destinations the names of the destinations to which it may write feeds
 public record RoleDescriptor(
     int id,
     String name,
@@ -49,7 +50,8 @@ public record RoleDescriptor(
     Map<String, String> settings,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, Set<Privilege>> forgone,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, Set<AclEntry>> entries,
-    @Nullable String comment)
+    @Nullable String comment,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Set<String> destinations)
     implements Descriptor {
   public static final int UNLIMITED = -1;
   private static final int FIRST_ID = 10;
@@ -138,6 +140,7 @@ public record RoleDescriptor(
     settings = settings == null ? Map.of() : Map.copyOf(settings);
     forgone = forgone == null ? IdMap.empty() : IdMap.copyOf(forgone);
     entries = entries == null ? IdMap.empty() : IdMap.copyOf(entries);
+    destinations = destinations == null ? Set.of() : Set.copyOf(destinations);
   }
 
   /// Returns a role without a password, limits, memberships or privileges.
@@ -159,7 +162,8 @@ public record RoleDescriptor(
         Map.of(),
         Map.of(),
         Map.of(),
-        null);
+        null,
+        Set.of());
   }
 
   /// Returns whether this is a built-in role, which always exists.
@@ -369,6 +373,12 @@ public record RoleDescriptor(
     return builder.build();
   }
 
+  public RoleDescriptor withDestinations(Set<String> others) {
+    Builder builder = new Builder(this);
+    builder.destinations = others;
+    return builder.build();
+  }
+
   public RoleDescriptor withDefaults(Set<DefaultPrivilege> others) {
     Builder builder = new Builder(this);
     builder.defaults = others;
@@ -391,13 +401,14 @@ public record RoleDescriptor(
     return builder.build();
   }
 
-  /// Returns a copy without the privileges granted on keys and on the objects visible in a
+  /// Returns a copy without the privileges granted on keys, on destinations and on the objects visible in a
   /// database.
   public RoleDescriptor unprivilegedIn(CatalogSnapshot database) {
     Builder builder = new Builder(this);
     builder.privileges = new HashMap<>(privileges);
     builder.privileges.keySet().removeIf(object -> database.find(object) != null);
     builder.keys = Map.of();
+    builder.destinations = Set.of();
     builder.defaults = new HashSet<>(defaults);
     builder.defaults.removeIf(each -> each.holdsIn(database));
     return builder.build();
@@ -428,6 +439,7 @@ public record RoleDescriptor(
     private Map<Integer, Set<Privilege>> forgone;
     private Map<Integer, Set<AclEntry>> entries;
     private @Nullable String comment;
+    private Set<String> destinations;
 
     Builder(RoleDescriptor from) {
       id = from.id;
@@ -447,6 +459,7 @@ public record RoleDescriptor(
       forgone = from.forgone;
       entries = from.entries;
       comment = from.comment;
+      destinations = from.destinations;
     }
 
     RoleDescriptor build() {
@@ -467,7 +480,8 @@ public record RoleDescriptor(
           settings,
           forgone,
           entries,
-          comment);
+          comment,
+          destinations);
     }
   }
 }

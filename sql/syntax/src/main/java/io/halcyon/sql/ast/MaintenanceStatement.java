@@ -37,8 +37,55 @@ public sealed interface MaintenanceStatement extends Statement {
       Position at, List<Option> options, @Nullable QualifiedName table, @Nullable String index)
       implements MaintenanceStatement {}
 
+  /// A statement that starts or controls a job.
+  sealed interface JobStatement extends MaintenanceStatement {
+    /// Returns the command tag.
+    String tag();
+  }
+
+  /// `BACKUP`, `RESTORE` and `CREATE FEED`.
+  ///
+  /// @param database null unless one is named
+  /// @param prefixes key prefixes, in `bytea` literal syntax
+  /// @param path within the destination; empty if none is given
+  record StartJob(
+      Position at,
+      Action action,
+      @Nullable String database,
+      List<QualifiedName> tables,
+      List<String> prefixes,
+      String destination,
+      String path,
+      List<Option> options)
+      implements JobStatement {
+    /// What the job does.
+    public enum Action {
+      BACKUP("BACKUP"),
+      CONTINUOUS_BACKUP("BACKUP CONTINUOUSLY"),
+      RESTORE("RESTORE"),
+      FEED("CREATE FEED");
+
+      /// The statement's first words.
+      public final String tag;
+
+      Action(String tag) {
+        this.tag = tag;
+      }
+    }
+
+    @Override
+    public String tag() {
+      return action.tag;
+    }
+  }
+
   /// `PAUSE JOB`, `RESUME JOB`, `CANCEL JOB`, as CockroachDB has them.
-  record ControlJob(Position at, Command command, int job) implements MaintenanceStatement {
+  record ControlJob(Position at, Command command, int job) implements JobStatement {
+    @Override
+    public String tag() {
+      return command + " JOB";
+    }
+
     /// The action to apply to the job.
     public enum Command {
       PAUSE,

@@ -67,6 +67,17 @@ public sealed interface RoleStatement extends Statement {
       List<RoleSpec> grantees)
       implements RoleStatement {}
 
+  /// `GRANT` and `REVOKE` of privileges on the destinations of jobs.
+  ///
+  /// @param privileges empty for all
+  record GrantDestinations(
+      Position at,
+      boolean grant,
+      List<Privilege> privileges,
+      List<String> destinations,
+      List<RoleSpec> grantees)
+      implements RoleStatement {}
+
   /// A privilege, for columns if there are any.
   record Privilege(Position at, String name, List<String> columns) {}
 

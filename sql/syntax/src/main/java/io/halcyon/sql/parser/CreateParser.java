@@ -22,6 +22,9 @@ final class CreateParser {
     if (cursor.accept("or", "replace")) {
       return createOrReplace(at, start);
     }
+    if (cursor.atWord("feed")) {
+      return new JobParser(grammar).createFeed(at);
+    }
     return switch (cursor.kind() == TokenKind.KEYWORD ? cursor.text() : "") {
       case "table",
           "temp",

@@ -41,6 +41,9 @@ final class GrantParser {
       return grantRole(at, privileges);
     }
     cursor.advance();
+    if (atDestination()) {
+      return destinations(at, true, privileges);
+    }
     return atKeys() ? keys(at, true, privileges) : grantRest(at, privileges, target());
   }
 
@@ -105,6 +108,9 @@ final class GrantParser {
     boolean adminOption = !grantOption && cursor.accept("admin", "option", "for");
     List<Privilege> privileges = privileges();
     if (!adminOption && cursor.accept("on")) {
+      if (atDestination() && !grantOption) {
+        return destinations(at, false, privileges);
+      }
       return atKeys() && !grantOption
           ? keys(at, false, privileges)
           : revokeRest(at, privileges, target(), grantOption);
@@ -132,6 +138,26 @@ final class GrantParser {
   /// A table may be called `keys`, too.
   private boolean atKeys() {
     return cursor.atWord("keys") && cursor.kindAhead(1) == TokenKind.STRING;
+  }
+
+  /// A table may be called `destination`, too.
+  private boolean atDestination() {
+    if (!cursor.atWord("destination")) {
+      return false;
+    }
+    int first = cursor.index();
+    cursor.advance();
+    boolean named = names.atColumnId();
+    cursor.reset(first);
+    return named;
+  }
+
+  private Statement destinations(Position at, boolean grant, List<Privilege> privileges) {
+    cursor.advance();
+    List<String> destinations = names.list(names::columnId);
+    cursor.expect(grant ? "to" : "from");
+    return new RoleStatement.GrantDestinations(
+        at, grant, privileges, destinations, names.list(this::grantee));
   }
 
   private Statement keys(Position at, boolean grant, List<Privilege> privileges) {

@@ -147,24 +147,6 @@ final class MaintenanceParser {
     return new MaintenanceStatement.Cluster(at, list, table, index);
   }
 
-  /// Reads `PAUSE JOB n` and the other job commands, whose words are not keywords.
-  MaintenanceStatement controlJob() {
-    Position at = cursor.position();
-    int first = cursor.index();
-    for (MaintenanceStatement.ControlJob.Command command :
-        MaintenanceStatement.ControlJob.Command.values()) {
-      if (cursor.atWord(command.name().toLowerCase(Locale.ROOT))) {
-        cursor.advance();
-        if (cursor.atWord("job")) {
-          cursor.advance();
-          return new MaintenanceStatement.ControlJob(at, command, names.integer());
-        }
-        cursor.reset(first);
-      }
-    }
-    throw cursor.unexpected();
-  }
-
   MaintenanceStatement checkpoint() {
     Position at = cursor.position();
     cursor.expect("checkpoint");

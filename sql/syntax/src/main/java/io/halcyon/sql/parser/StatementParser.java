@@ -24,7 +24,7 @@ final class StatementParser {
       return grammar.queries.query();
     }
     if (cursor.kind() != TokenKind.KEYWORD) {
-      return new MaintenanceParser(grammar).controlJob();
+      return new JobParser(grammar).statement();
     }
     return switch (cursor.text()) {
       case "select", "values", "table", "with", "insert", "update", "delete", "merge" ->

@@ -45,6 +45,12 @@ final class RolePrinter {
         out.raw(" ON KEYS ").list(grant.prefixes(), out::string);
         out.raw(grant.grant() ? " TO " : " FROM ").roles(grant.grantees());
       }
+      case RoleStatement.GrantDestinations grant -> {
+        out.raw(grant.grant() ? "GRANT " : "REVOKE ");
+        privileges(grant.privileges());
+        out.raw(" ON DESTINATION ").list(grant.destinations(), out::name);
+        out.raw(grant.grant() ? " TO " : " FROM ").roles(grant.grantees());
+      }
       case RoleStatement.AlterDefaultPrivileges alter -> {
         out.raw("ALTER DEFAULT PRIVILEGES");
         if (!alter.roles().isEmpty()) {

@@ -193,7 +193,19 @@ final class SessionPrinter {
         out.name(" ", cluster.table()).name(" USING ", cluster.index());
       }
       case MaintenanceStatement.ControlJob order ->
-          out.raw(order.command() + " JOB " + order.job());
+          out.raw(order.tag() + " " + order.job());
+      case MaintenanceStatement.StartJob start -> {
+        out.raw(start.tag()).name(" DATABASE ", start.database());
+        out.when(start.action() == MaintenanceStatement.StartJob.Action.FEED, " FOR");
+        out.when(!start.tables().isEmpty(), " TABLE ").list(start.tables(), out::name);
+        out.when(!start.prefixes().isEmpty(), " KEYS ").list(start.prefixes(), out::string);
+        out.raw(start.action() == MaintenanceStatement.StartJob.Action.RESTORE ? " FROM " : " TO ");
+        out.name(start.destination());
+        if (!start.path().isEmpty()) {
+          out.raw(" ").string(start.path());
+        }
+        options.assigned(" WITH (", start.options());
+      }
       case MaintenanceStatement.Checkpoint _ -> out.raw("CHECKPOINT");
     }
   }

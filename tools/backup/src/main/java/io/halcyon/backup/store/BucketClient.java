@@ -1,6 +1,14 @@
 package io.halcyon.backup.store;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Properties;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
@@ -14,7 +22,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.S3Configuration;
 
-/// Creates clients for S3-compatible stores. The AWS SDK resolves the endpoint and credentials from
+/// Creates clients for S3-compatible stores. Unless they are given, the AWS SDK resolves the endpoint and credentials from
 /// its standard sources: environment variables, system properties, files under `~/.aws`, a web
 /// identity, or the instance role.
 final class BucketClient {
@@ -24,12 +32,42 @@ final class BucketClient {
   private BucketClient() {}
 
   /// @param attemptTimeout limits each HTTP request, including the time to send its body
-  static S3Client open(Duration attemptTimeout) {
+  static S3Client open(BucketAccess access, Duration attemptTimeout) {
     S3ClientBuilder builder = builder(attemptTimeout);
-    return isAmazon()
-        ? builder.build()
-        // Other stores do not have a host name per bucket.
-        : builder.region(region()).forcePathStyle(true).build();
+    Path credentials = access.credentials();
+    if (credentials != null) {
+      builder.credentialsProvider(() -> readCredentials(credentials));
+    }
+    if (access.endpoint() != null) {
+      builder.endpointOverride(access.endpoint());
+    }
+    if (access.endpoint() != null || !isAmazon()) {
+      // Other stores do not have a host name per bucket.
+      builder.region(region()).forcePathStyle(true);
+    }
+    if (access.region() != null) {
+      builder.region(Region.of(access.region()));
+    }
+    return builder.build();
+  }
+
+  /// Reads the file for each request, so that the credentials can be replaced.
+  private static AwsCredentials readCredentials(Path file) {
+    Properties keys = new Properties();
+    try (InputStream in = Files.newInputStream(file)) {
+      keys.load(in);
+    } catch (IOException | IllegalArgumentException e) {
+      throw SdkClientException.create("the credentials in %s cannot be read".formatted(file), e);
+    }
+    String id = keys.getProperty("aws_access_key_id", "").strip();
+    String secret = keys.getProperty("aws_secret_access_key", "").strip();
+    String token = keys.getProperty("aws_session_token", "").strip();
+    if (id.isEmpty() || secret.isEmpty()) {
+      throw SdkClientException.create(file + " needs aws_access_key_id and aws_secret_access_key");
+    }
+    return token.isEmpty()
+        ? AwsBasicCredentials.create(id, secret)
+        : AwsSessionCredentials.create(id, secret, token);
   }
 
   /// Returns whether no custom endpoint is configured in any source.

@@ -18,6 +18,7 @@ public final class Stores implements AutoCloseable {
 
   private static final Duration ATTEMPT_TIMEOUT_MIN = Duration.ofMinutes(1);
 
+  private final BucketAccess access;
   private final Duration timeout;
   private final Duration attemptTimeout;
   private @Nullable BucketRequests client;
@@ -29,12 +30,25 @@ public final class Stores implements AutoCloseable {
   /// @param timeout how long a request to an object store is retried, from its first failure. One
   ///   attempt may take twice as long, and at least a minute
   public Stores(Duration timeout) {
-    this(timeout, Collections.max(List.of(ATTEMPT_TIMEOUT_MIN, timeout.multipliedBy(2))));
+    this(timeout, attemptTimeout(timeout));
+  }
+
+  public Stores(BucketAccess access) {
+    this(access, TIMEOUT_DEFAULT, attemptTimeout(TIMEOUT_DEFAULT));
   }
 
   Stores(Duration timeout, Duration attemptTimeout) {
+    this(BucketAccess.STANDARD, timeout, attemptTimeout);
+  }
+
+  private Stores(BucketAccess access, Duration timeout, Duration attemptTimeout) {
+    this.access = access;
     this.attemptTimeout = attemptTimeout;
     this.timeout = timeout;
+  }
+
+  private static Duration attemptTimeout(Duration timeout) {
+    return Collections.max(List.of(ATTEMPT_TIMEOUT_MIN, timeout.multipliedBy(2)));
   }
 
   static boolean isBucket(String place) {
@@ -64,7 +78,7 @@ public final class Stores implements AutoCloseable {
     BucketRequests made = client;
     if (made == null) {
       try {
-        made = new BucketRequests(BucketClient.open(attemptTimeout), timeout);
+        made = new BucketRequests(BucketClient.open(access, attemptTimeout), timeout);
       } catch (SdkException e) {
         throw new BackupException("object stores cannot be reached: " + e.getMessage(), e);
       }

@@ -167,7 +167,8 @@ public final class PrivilegeChecker {
   /// Returns whether the user, or a role that it may act as, has the admin option on a group.
   public boolean administers(RoleDescriptor group) {
     return superuser
-        || Lists.any(closure(catalog, role, false), each -> each.administers(group.id()));
+        || (group.id() != PredefinedRole.START_BACKUP.id
+            && Lists.any(closure(catalog, role, false), each -> each.administers(group.id())));
   }
 
   /// Returns whether a role's code may run with the user's privileges without being named. A
@@ -244,6 +245,11 @@ public final class PrivilegeChecker {
 
   public boolean mayCreateDatabases() {
     return superuser || (role != null && role.is(Attribute.CREATE_DATABASE));
+  }
+
+  /// Returns whether the user may write feeds to a destination.
+  public boolean mayUseDestination(String name) {
+    return superuser || Lists.any(effectiveRoles, each -> each.destinations().contains(name));
   }
 
   /// Returns the user's privileges on keys of the key-value interface.

@@ -95,6 +95,8 @@ public final class RoleChanges {
       case RoleStatement.GrantPrivileges grant ->
           new PrivilegeChanges(transaction, session).run(grant);
       case RoleStatement.GrantKeys grant -> new KeyGrants(transaction, session).run(grant);
+      case RoleStatement.GrantDestinations grant ->
+          new DestinationGrants(transaction, session).run(grant);
       case RoleStatement.AlterSettings settings ->
           new SettingChanges(transaction, session).run(settings);
       case RoleStatement.AlterDefaultPrivileges defaults ->

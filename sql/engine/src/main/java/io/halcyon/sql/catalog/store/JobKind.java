@@ -30,6 +30,11 @@ public record JobKind<S>(
     this(name, specification, lifetime, JobStore.RETENTION);
   }
 
+  /// Returns this kind for the submission of a job with another lifetime.
+  public JobKind<S> with(Lifetime other) {
+    return new JobKind<>(name, specification, other, retention);
+  }
+
   /// Returns whether a job is of this kind.
   public boolean includes(Job job) {
     return job.kind().equals(name);

@@ -6,4 +6,14 @@ import java.util.List;
 public interface JobListing {
   /// Returns the jobs that the session's user is allowed to see.
   List<JobReport> jobs(String user);
+
+  /// A place that the operator has named for jobs.
+  ///
+  /// @param encrypted whether backups there are encrypted
+  record Destination(String name, String kind, boolean encrypted) {}
+
+  /// Returns this router's destinations.
+  default List<Destination> destinations() {
+    return List.of();
+  }
 }

@@ -4,6 +4,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobKind;
+import io.halcyon.sql.catalog.store.JobTask;
 import io.halcyon.sql.error.SqlError;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
@@ -25,7 +26,7 @@ final class JobExecution<S> {
   private static final Duration BACKOFF_MIN = Duration.ofMillis(250);
   private static final Duration BACKOFF_MAX = Duration.ofSeconds(16);
 
-  private final JobKind<S> kind;
+  private final JobKind.Lifetime lifetime;
   private final JobRunner<S> runner;
   private final JobLease lease;
   private final BooleanSupplier closing;
@@ -38,7 +39,8 @@ final class JobExecution<S> {
   private @Nullable SqlError failure;
 
   JobExecution(JobKind<S> kind, JobRunner<S> runner, JobLease lease, BooleanSupplier closing) {
-    this.kind = kind;
+    JobTask task = lease.job().task();
+    this.lifetime = task == null ? kind.lifetime() : task.lifetime();
     this.runner = runner;
     this.lease = lease;
     this.closing = closing;
@@ -50,6 +52,13 @@ final class JobExecution<S> {
   /// Returns when the job has ended or must be taken over.
   void run() {
     try (lease) {
+      String obstacle = lease.job().stopping() == null ? runner.obstacle(working.specification()) : null;
+      if (obstacle != null) {
+        working.reportTrouble(obstacle);
+        // Nothing was written under this lease.
+        lease.release();
+        return;
+      }
       // A runner that has returned is not called again, so its outcome is stored even at shutdown.
       while (!closing.getAsBoolean() || succeeded || failure != null) {
         lease.requireHeld();
@@ -98,7 +107,7 @@ final class JobExecution<S> {
   }
 
   private void work() {
-    boolean once = kind.lifetime() == JobKind.Lifetime.NEVER_ADOPTED;
+    boolean once = lifetime == JobKind.Lifetime.NEVER_ADOPTED;
     SqlError problem;
     try {
       problem = errorOf(() -> runner.run(working));
@@ -118,7 +127,7 @@ final class JobExecution<S> {
       log.atDebug().addKeyValue("job", working.id()).log("job stopped with an error");
     } else if (JobErrors.isTransient(problem) || isBug(problem)) {
       interrupted(problem, working);
-      if (kind.lifetime() == JobKind.Lifetime.FINITE && lease.isStuck()) {
+      if (lifetime == JobKind.Lifetime.FINITE && lease.isStuck()) {
         failure = problem;
       }
     } else {

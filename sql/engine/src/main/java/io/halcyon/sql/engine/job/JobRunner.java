@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.job;
 
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Does the work of the jobs of one kind. Each job has its own virtual thread. Thread-safe.
 ///
@@ -17,6 +18,12 @@ public interface JobRunner<S> {
   /// @throws io.halcyon.sql.error.SqlError to fail the job, unless it is {@linkplain
   ///   JobErrors#isTransient transient}
   void run(RunningJob<S> job);
+
+  /// Returns why this process must leave a job to others; null if it may run it. The text is shown
+  /// as the job's error until it makes progress. A cleanup runs regardless.
+  default @Nullable String obstacle(S specification) {
+    return null;
+  }
 
   /// Removes what a canceled or failed job has left. It is called, on any router, until it returns;
   /// only then does the job end. It must be idempotent, and may be called although `run` never was.

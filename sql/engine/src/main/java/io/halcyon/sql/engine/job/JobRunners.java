@@ -2,8 +2,10 @@ package io.halcyon.sql.engine.job;
 
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.sql.ast.MaintenanceStatement.StartJob;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobKind;
+import io.halcyon.sql.catalog.store.JobListing;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.Storage;
 import java.time.Duration;
@@ -30,6 +32,8 @@ public final class JobRunners implements AutoCloseable {
   private final Map<String, Consumer<JobLease>> byKind = new ConcurrentHashMap<>();
   private final Map<Integer, Running> running = new ConcurrentHashMap<>();
   private final List<Runnable> searchListeners = new CopyOnWriteArrayList<>();
+  private final Map<StartJob.Action, JobRequest.Starter> starters = new ConcurrentHashMap<>();
+  private volatile List<JobListing.Destination> destinations = List.of();
   private volatile boolean closed;
 
   private record Running(JobLease lease, Thread thread) {}
@@ -42,6 +46,29 @@ public final class JobRunners implements AutoCloseable {
   /// Lets this process run the jobs of a kind.
   public <S> void register(JobKind<S> kind, JobRunner<S> runner) {
     byKind.put(kind.name(), lease -> new JobExecution<>(kind, runner, lease, this::isClosed).run());
+  }
+
+  /// Lets a statement start jobs.
+  public void register(StartJob.Action action, JobRequest.Starter starter) {
+    starters.put(action, starter);
+  }
+
+  /// @throws SqlError 0A000 if this process has no starter for the statement
+  public JobRequest.Starter starter(StartJob.Action action) {
+    JobRequest.Starter starter = starters.get(action);
+    if (starter == null) {
+      throw SqlError.unsupported(action.tag + " without a router");
+    }
+    return starter;
+  }
+
+  /// Sets the destinations that SQL may name.
+  public void listDestinations(List<JobListing.Destination> configured) {
+    destinations = List.copyOf(configured);
+  }
+
+  public List<JobListing.Destination> destinations() {
+    return destinations;
   }
 
   /// Calls a listener three times per lease duration, on the thread that looks for orphaned jobs.

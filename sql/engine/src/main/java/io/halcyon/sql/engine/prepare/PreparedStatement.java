@@ -142,7 +142,16 @@ public record PreparedStatement(
 
   public record OfDdl(Statement statement) implements BoundForm {}
 
-  public record OfJob(MaintenanceStatement.ControlJob order) implements BoundForm {}
+  public record OfJob(MaintenanceStatement.JobStatement order) implements BoundForm {
+    /// The columns of the row that the start of a job returns.
+    public static final List<OutputColumn> STARTED =
+        List.of(
+            new OutputColumn("job_id", Types.INT4, -1),
+            new OutputColumn("status", Types.TEXT, -1),
+            new OutputColumn("rows_done", Types.INT8, -1),
+            new OutputColumn("bytes_done", Types.INT8, -1),
+            new OutputColumn("high_water", Types.TIMESTAMPTZ, -1));
+  }
 
   public record OfAnalyze(MaintenanceStatement.Vacuum statement) implements BoundForm {}
 

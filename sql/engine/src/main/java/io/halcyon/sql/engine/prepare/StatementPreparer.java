@@ -88,6 +88,13 @@ public final class StatementPreparer {
               statement, declared, transaction.snapshot(), new PreparedStatement.OfAnalyze(vacuum));
       case MaintenanceStatement.ControlJob order ->
           withoutRows(order, List.of(), new PreparedStatement.OfJob(order));
+      case MaintenanceStatement.StartJob start ->
+          prepared(
+              start,
+              List.of(),
+              PreparedStatement.OfJob.STARTED,
+              true,
+              new PreparedStatement.OfJob(start));
       case DataStatement change -> dml(change);
       case TableStatement.CreateTableAs as when as.source() instanceof Query query ->
           tableAs(as, query);

@@ -55,6 +55,11 @@ public final class JobControl {
     return runners;
   }
 
+  /// @throws SqlError 55000 until the upgrade is finalized
+  public void requireFinalized(String feature) {
+    storage.requireFinalized(feature);
+  }
+
   /// Stores a job in a transaction, and returns its id. After the commit, {@link
   /// JobRunners#start(int)} or any process's next search starts it.
   ///

@@ -274,16 +274,8 @@ record StatementDispatcher(
         yield Outcome.of(tag);
       }
       case PreparedStatement.OfDdl(var change) -> Outcome.of(ddl.run(change, transaction, context));
-      case PreparedStatement.OfJob(var control) -> {
-        if (transaction.mode().readAt() != null) {
-          // The statement would be checked against past privileges.
-          throw SqlError.unsupported(control.command() + " JOB as of an earlier time");
-        }
-        context.services().inputs().preventReplay("it has controlled a job");
-        jobs.control(
-            control, PrivilegeChecker.of(transaction.confirmedSnapshot(), context), context.user());
-        yield Outcome.of(control.command() + " JOB");
-      }
+      case PreparedStatement.OfJob(var order) ->
+          new JobStatements(jobs, ddl.current()).run(order, transaction, context);
     };
   }
 }

@@ -1,6 +1,9 @@
 package io.halcyon.sql.pgcatalog.monitoring;
 
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobKind;
 import io.halcyon.sql.catalog.store.JobListing;
@@ -8,6 +11,7 @@ import io.halcyon.sql.catalog.store.JobProgress;
 import io.halcyon.sql.catalog.store.JobReport;
 import io.halcyon.sql.catalog.store.JobRun;
 import io.halcyon.sql.catalog.store.JobTask;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.pgcatalog.SystemRows;
 import io.halcyon.sql.pgcatalog.SystemTable;
 import io.halcyon.sql.text.scalar.Calendar;
@@ -15,7 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// `halcyon_jobs`, which `SHOW JOBS` reads. Stateless.
+/// `halcyon_jobs`, which `SHOW JOBS` reads, and the views of destinations. Stateless.
 final class JobRows {
   private JobRows() {}
 
@@ -33,7 +37,32 @@ final class JobRows {
                     .jobs(session.user())
                     .forEach(report -> add(report, session.transactionMicros(), rows));
               }
-            }));
+            }),
+        SystemTable.custom(
+            9_060,
+            "halcyon_destinations",
+            "name name,kind text,encrypted bool",
+            JobRows::destinations),
+        SystemTable.custom(
+            9_061, "halcyon_destination_privileges", "grantee name,destination name", JobRows::privileges));
+  }
+
+  private static void destinations(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    if (session.services().inspection() instanceof JobListing listing) {
+      for (JobListing.Destination each : listing.destinations()) {
+        var _ = rows.next().set("name", each.name()).set("kind", each.kind()).set("encrypted", each.encrypted());
+      }
+    }
+  }
+
+  private static void privileges(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    for (Descriptor descriptor : catalog.all()) {
+      if (descriptor instanceof RoleDescriptor role) {
+        for (String destination : role.destinations()) {
+          var _ = rows.next().set("grantee", role.name()).set("destination", destination);
+        }
+      }
+    }
   }
 
   private static void add(JobReport report, long nowMicros, SystemRows rows) {

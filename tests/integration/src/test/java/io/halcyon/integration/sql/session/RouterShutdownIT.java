@@ -63,7 +63,8 @@ class RouterShutdownIT {
         c.connectionAgeMax(),
         c.labels(),
         c.traceEndpoint(),
-        c.traceSampleRatio());
+        c.traceSampleRatio(),
+        c.destinations());
   }
 
   @AfterAll
