@@ -7,9 +7,6 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.proto.v1.HoldHistoryRequest;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.admin.ClusterAdmin;
-import io.halcyon.router.backup.Exporter;
-import io.halcyon.router.backup.Loader;
-import io.halcyon.router.backup.TableRestores;
 import io.halcyon.router.console.ClusterReports;
 import io.halcyon.router.console.Console;
 import io.halcyon.router.console.SqlReports;
@@ -124,6 +121,7 @@ public final class Router implements AutoCloseable {
     var sql = EngineComponent.start(context, dispatch, cluster);
     var monitoring = MonitoringComponent.start(context, dispatch, cluster, sql);
     var sessions = SessionComponent.start(context, dispatch, cluster, sql, monitoring);
+    JobComponent.start(context, cluster, sql, monitoring, sessions);
     admin = cluster.operators();
     sqlStorage = sql.storage();
     sqlServices = sessions.services();
@@ -159,6 +157,7 @@ public final class Router implements AutoCloseable {
       MonitoringComponent monitoring,
       SessionComponent sessions,
       KvTransactions blocking) {
+    var backups = BackupComponent.start(context, dispatch, cluster, sql);
     return new RouterServer.Services(
         dispatch.kvHandler(),
         dispatch.txnSessions(),
@@ -173,9 +172,10 @@ public final class Router implements AutoCloseable {
         cluster.operators(),
         monitoring.keyNames(),
         sessions.grpcSessions(),
-        new Exporter(dispatch.dispatcher(), dispatch.transactions().protectedTimestamps()),
-        new Loader(dispatch.dispatcher(), dispatch.admission(), sql.bulk(), clock),
-        new TableRestores(sql.storage(), sql.engine(), cluster.operators(), view),
+        backups.exporter(),
+        backups.loader(),
+        backups.tables(),
+        backups.jobs(),
         new Erasure.Services(
             cluster.operators(),
             sql.engine(),

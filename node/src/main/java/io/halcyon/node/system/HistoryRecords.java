@@ -149,7 +149,9 @@ public final class HistoryRecords {
                 known.toBuilder()
                     .setTimestamp(Math.max(timestamp, known.getTimestamp()))
                     .setOldestTimestamp(Math.min(timestamp, oldest))
-                    .setContinuous(backup.getContinuous()));
+                    .setContinuous(backup.getContinuous())
+                    .setPartial(backup.getPartial())
+                    .setIntervalMillis(backup.getIntervalMillis()));
     if (after.getBackupsCount() > BACKUPS_MAX) {
       after.removeBackups(0).setBackupsEvicted(history.getBackupsEvicted() + 1);
     }

@@ -61,6 +61,7 @@ public final class Exporter {
         .setClusterId(map.state().getClusterId())
         .setEpoch(map.epoch())
         .addAllShards(map.ringShards())
+        .setRing(map.state().getRing())
         .build();
   }
 
@@ -82,12 +83,28 @@ public final class Exporter {
     return answer.getShardScan().getReadTimestamp();
   }
 
-  /// Returns one page.
+  /// Returns one page, and protects its versions for some minutes.
   ///
   /// @throws HalcyonException with `OutOfRange` if the requested versions are no longer retained
   public ExportResponse page(ExportRequest request, Caller caller) {
+    String place = request.getPlace().isEmpty() ? "" : " to " + request.getPlace();
+    return page(
+        request,
+        () ->
+            protectedTimestamps.protectBackup(
+                request, () -> "a backup" + place + caller.attribution()));
+  }
+
+  /// Returns one page for a job, which has a protection of its own.
+  ExportResponse pageOfJob(ExportRequest request) {
+    return page(request, () -> {});
+  }
+
+  /// A change of other shards does not void a page: the dispatcher and the shard refuse it if this
+  /// shard's tokens have changed since the request's epoch.
+  private ExportResponse page(ExportRequest request, Runnable protect) {
     check(request);
-    if (calls.map().epoch() != request.getEpoch()) {
+    if (calls.map().epoch() < request.getEpoch()) {
       return moved();
     }
     long deadline = dispatcher.nowNanos() + RESOLVED_WITHIN.toNanos();
@@ -97,9 +114,7 @@ public final class Exporter {
         page = ask(request);
         if (page.getResolved() || page.getBlockingCount() > 0) {
           // A large commit may keep the page waiting for longer than the GC window.
-          String place = request.getPlace().isEmpty() ? "" : " to " + request.getPlace();
-          protectedTimestamps.protectBackup(
-              request, () -> "a backup" + place + caller.attribution());
+          protect.run();
         }
         unblock(request, page);
       } catch (HalcyonException e) {
@@ -121,7 +136,7 @@ public final class Exporter {
             .setResume(page.getResume())
             .setResumeTimestamp(page.getResumeTimestamp())
             .setAllVersions(request.getAllVersions())
-            .setRingMoved(calls.map().epoch() != request.getEpoch())
+            
             .build();
       }
       if (dispatcher.nowNanos() - deadline > 0) {
@@ -163,6 +178,7 @@ public final class Exporter {
                     .setSinceTimestamp(request.getSinceTimestamp())
                     .setAllVersions(request.getAllVersions())
                     .setResumeTimestamp(request.getResumeTimestamp())
+                    .setTokens(request.getTokens())
                     .setLimitBytes(request.getLimitBytes()))
             .build();
     return BlockingShardClient.await(

@@ -1,7 +1,6 @@
 package io.halcyon.router.backup;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
+import io.halcyon.backup.restore.LatestRecords;
 import io.halcyon.core.backup.MalformedRecordsException;
 import io.halcyon.core.backup.RecordReader;
 import io.halcyon.core.failure.Failure;
@@ -21,11 +20,8 @@ import io.halcyon.router.dispatch.BlockingShardClient;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.kv.Admission;
 import io.halcyon.router.shardmap.ShardMap;
-import io.halcyon.sql.catalog.store.StorageIdAllocator;
-import io.halcyon.sql.storage.KeyLoad;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -70,7 +66,7 @@ public final class Loader {
     }
     try {
       RecordReader records = new RecordReader(request.getRecords().toByteArray());
-      int written = request.getFirst() ? loadFirst(records) : load(records);
+      int written = load(records, request.getFirst());
       LoadResponse.Builder response = LoadResponse.newBuilder().setWritten(written);
       if (request.hasRingEpoch() && bulk.ingests()) {
         addRing(request.getRingEpoch(), response);
@@ -93,77 +89,27 @@ public final class Loader {
     }
   }
 
-  /// Bulk-loads keys that no transaction can see yet, such as those of a new table (docs/adr/0025).
-  private int loadFirst(RecordReader record) {
-    int count = 0;
-    try (KeyLoad load = bulk.load(() -> Long.MAX_VALUE)) {
-      while (record.next()) {
-        if (!record.isSql() || record.isDeletion() || record.expiresAtMillis() != 0) {
-          throw new MalformedRecordsException("a record that is not one of a table's first");
+  private int load(RecordReader record, boolean first) {
+    try (var load = new RecordLoad(bulk, clock, first, () -> Long.MAX_VALUE, this::write)) {
+      if (first) {
+        while (record.next()) {
+          if (!record.isSql()) {
+            throw new MalformedRecordsException("a record that is not one of a table's first");
+          }
+          load.add(record);
         }
-        requireDraft(record);
-        load.put(record.key(), record.value());
-        count++;
-      }
-      load.finish();
-    }
-    return count;
-  }
-
-  private int load(RecordReader record) {
-    Map<ByteString, Write> lastOfKey = new LinkedHashMap<>();
-    long now = clock.millis();
-    while (record.next()) {
-      if (record.isSql()) {
-        requireDraft(record);
-      }
-      ByteString stored = UnsafeByteOperations.unsafeWrap(record.key());
-      lastOfKey.put(stored, write(stored, record, now));
-    }
-    List<Write> writes = List.copyOf(lastOfKey.values());
-    write(bulk.ingests() ? loadPuts(writes) : writes);
-    return lastOfKey.size();
-  }
-
-  /// Loads the puts without a time to live, and returns the other writes.
-  private List<Write> loadPuts(List<Write> writes) {
-    List<Write> others = new ArrayList<>();
-    try (KeyLoad load = bulk.loadVisible()) {
-      for (Write write : writes) {
-        if (write.hasPut() && write.getPut().getTtlMillis() == 0) {
-          load.put(write.getKey().toByteArray(), write.getPut().getValue().toByteArray());
-        } else {
-          others.add(write);
+      } else {
+        LatestRecords latest = new LatestRecords();
+        while (record.next()) {
+          latest.put(record);
         }
+        latest.drain(load::add);
       }
-      load.finish();
+      return (int) load.finish();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new HalcyonException(new Failure.Unavailable("the router is shutting down"), e);
     }
-    return others;
-  }
-
-  private static void requireDraft(RecordReader record) {
-    if (!StorageIdAllocator.isShadow(record.number())) {
-      throw new MalformedRecordsException("a key of a table that is not being restored");
-    }
-  }
-
-  /// An expired version is written as a deletion, because an older version may already have been
-  /// restored.
-  private static Write write(ByteString key, RecordReader record, long now) {
-    Write.Builder write = Write.newBuilder().setKey(key);
-    long expiresAt = record.expiresAtMillis();
-    if (record.isDeletion() || (expiresAt != 0 && expiresAt <= now)) {
-      return write.setDelete(Write.Delete.getDefaultInstance()).build();
-    }
-    ByteString value =
-        UnsafeByteOperations.unsafeWrap(
-            record.buffer(), record.valueOffset(), record.valueLength());
-    return write
-        .setPut(
-            Write.Put.newBuilder()
-                .setValue(value)
-                .setTtlMillis(expiresAt == 0 ? 0 : expiresAt - now))
-        .build();
   }
 
   private void write(List<Write> all) {

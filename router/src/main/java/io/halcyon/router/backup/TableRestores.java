@@ -6,8 +6,10 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.proto.internal.v1.HistoryChange;
+import io.halcyon.proto.v1.BeginExportResponse;
 import io.halcyon.proto.v1.BeginTablesRequest;
 import io.halcyon.proto.v1.BeginTablesResponse;
+import io.halcyon.proto.v1.ExportedDatabase;
 import io.halcyon.proto.v1.FinishTablesRequest;
 import io.halcyon.proto.v1.FinishTablesResponse;
 import io.halcyon.proto.v1.KeepTablesRequest;
@@ -15,17 +17,21 @@ import io.halcyon.proto.v1.KeepTablesResponse;
 import io.halcyon.proto.v1.SavedTables;
 import io.halcyon.router.admin.ClusterAdmin;
 import io.halcyon.router.shardmap.ClusterView;
+import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.SavedCatalog;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.ValueLimit;
+import io.halcyon.sql.restore.DatabaseStorage;
 import io.halcyon.sql.restore.RestoreScope;
 import io.halcyon.sql.restore.TableRestore;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.zip.GZIPInputStream;
 
@@ -80,11 +86,38 @@ public final class TableRestores {
   }
 
   public FinishTablesResponse finish(FinishTablesRequest request) {
+    return finish(request, _ -> {});
+  }
+
+  /// @param alongside runs in the transaction that publishes the tables
+  FinishTablesResponse finish(FinishTablesRequest request, Consumer<StorageTransaction> alongside) {
     return answer(() -> {
       TableRestore restore = restore(request.getTables());
       TableRestore.Loaded loaded = restore.inspect(storage, request.getNumbersMap());
-      engine.analyzeSoon(engine.changeCatalog(transaction -> restore.finish(transaction, loaded)));
+      engine.analyzeSoon(engine.changeCatalog(transaction -> {
+        alongside.accept(transaction);
+        return restore.finish(transaction, loaded);
+      }));
       return FinishTablesResponse.getDefaultInstance();
+    });
+  }
+
+  /// Adds to the plan of an export which storage ids a database had at its timestamp.
+  ///
+  /// @param name as in SQL; empty for no database
+  public BeginExportResponse withDatabase(BeginExportResponse plan, String name) {
+    if (name.isEmpty()) {
+      return plan;
+    }
+    return answer(() -> {
+      var database =
+          DatabaseStorage.of(storage.readSnapshotAt(plan.getAtTimestamp(), CatalogStore::load), name);
+      return plan.toBuilder()
+          .setDatabase(
+              ExportedDatabase.newBuilder()
+                  .setName(database.name())
+                  .addAllStorageIds(database.storageIds()))
+          .build();
     });
   }
 

@@ -1,6 +1,7 @@
-/// The router's part of backup and restore: it exports pages of the shards' data at a timestamp,
-/// and writes records back. The backup client holds all state; the router keeps none between calls
-/// and knows nothing of files. Start reading at {@link io.halcyon.router.backup.Exporter}.
+/// The router's part of backup and restore. For a command, it exports pages of the shards' data and
+/// writes records back; start reading at {@link io.halcyon.router.backup.Exporter}. It also runs
+/// the commands' code as jobs, whose parts all routers share; start reading at {@link
+/// io.halcyon.router.backup.BackupJobs}.
 @NullMarked
 package io.halcyon.router.backup;
 

@@ -82,8 +82,8 @@ public final class BulkAccess {
 
   /// Opens a load of distinct keys that other clients may read and write concurrently. Requires
   /// {@link #ingests}.
-  public KeyLoad loadVisible() {
-    return new ShardedLoad(this, loadMemory, () -> Long.MAX_VALUE, true);
+  public KeyLoad loadVisible(LongSupplier notAfter) {
+    return new ShardedLoad(this, loadMemory, notAfter, true);
   }
 
   /// Returns whether large batches are ingested as SST files.

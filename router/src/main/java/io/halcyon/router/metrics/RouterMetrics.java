@@ -8,6 +8,7 @@ import io.halcyon.router.kv.KvEvents;
 import io.halcyon.router.kv.KvOperation;
 import io.halcyon.router.txn.TransactionEvents;
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
@@ -114,6 +115,14 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
   /// Returns the listener that records transaction metrics.
   public TransactionEvents transactions() {
     return transactions;
+  }
+
+  /// Like {@link #gauge}, for a value that only grows.
+  public void counter(String name, String description, DoubleSupplier value) {
+    // The registry holds the supplier only weakly, but the function strongly.
+    FunctionCounter.builder(name, value, _ -> value.getAsDouble())
+        .description(description)
+        .register(registry);
   }
 
   /// Registers a value that is read at each scrape.

@@ -11,11 +11,16 @@ import io.halcyon.proto.v1.ExportRequest;
 import io.halcyon.proto.v1.ExportResponse;
 import io.halcyon.proto.v1.FinishTablesRequest;
 import io.halcyon.proto.v1.FinishTablesResponse;
+import io.halcyon.proto.v1.GetBackupJobRequest;
+import io.halcyon.proto.v1.GetBackupJobResponse;
 import io.halcyon.proto.v1.KeepTablesRequest;
 import io.halcyon.proto.v1.KeepTablesResponse;
 import io.halcyon.proto.v1.LoadRequest;
 import io.halcyon.proto.v1.LoadResponse;
+import io.halcyon.proto.v1.StartBackupJobRequest;
+import io.halcyon.proto.v1.StartBackupJobResponse;
 import io.halcyon.router.access.Caller;
+import io.halcyon.router.backup.BackupJobs;
 import io.halcyon.router.backup.Exporter;
 import io.halcyon.router.backup.Loader;
 import io.halcyon.router.backup.TableRestores;
@@ -27,8 +32,10 @@ final class BackupService extends BackupGrpc.BackupImplBase {
   private final Exporter exporter;
   private final Loader loader;
   private final TableRestores tables;
+  private final BackupJobs jobs;
 
-  BackupService(Exporter exporter, Loader loader, TableRestores tables) {
+  BackupService(Exporter exporter, Loader loader, TableRestores tables, BackupJobs jobs) {
+    this.jobs = jobs;
     this.exporter = exporter;
     this.loader = loader;
     this.tables = tables;
@@ -37,7 +44,7 @@ final class BackupService extends BackupGrpc.BackupImplBase {
   @Override
   public void beginExport(
       BeginExportRequest request, StreamObserver<BeginExportResponse> observer) {
-    answer(observer, () -> exporter.begin(request));
+    answer(observer, () -> tables.withDatabase(exporter.begin(request), request.getDatabase()));
   }
 
   @Override
@@ -66,6 +73,18 @@ final class BackupService extends BackupGrpc.BackupImplBase {
   public void finishTables(
       FinishTablesRequest request, StreamObserver<FinishTablesResponse> observer) {
     answer(observer, () -> tables.finish(request));
+  }
+
+  @Override
+  public void startBackupJob(
+      StartBackupJobRequest request, StreamObserver<StartBackupJobResponse> observer) {
+    Caller caller = AuthInterceptor.caller();
+    answer(observer, () -> jobs.start(request, caller));
+  }
+
+  @Override
+  public void getBackupJob(GetBackupJobRequest request, StreamObserver<GetBackupJobResponse> observer) {
+    answer(observer, () -> jobs.get(request));
   }
 
   private static <R> void answer(StreamObserver<R> observer, Supplier<R> work) {

@@ -4,6 +4,7 @@ import io.grpc.ServerInterceptors;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.activity.KeyNames;
 import io.halcyon.router.admin.ClusterAdmin;
+import io.halcyon.router.backup.BackupJobs;
 import io.halcyon.router.backup.Exporter;
 import io.halcyon.router.backup.Loader;
 import io.halcyon.router.backup.TableRestores;
@@ -59,6 +60,7 @@ public final class RouterServer implements AutoCloseable {
       Exporter exporter,
       Loader loader,
       TableRestores tables,
+      BackupJobs backupJobs,
       Erasure.Services erasures,
       HlcExchange hlc,
       Tracing tracing,
@@ -127,7 +129,7 @@ public final class RouterServer implements AutoCloseable {
                 new AdminService(services.admin(), services.keyNames(), ADMIN_TIMEOUT)
                     .bindService())
             .blocking(
-                new BackupService(services.exporter(), services.loader(), services.tables())
+                new BackupService(services.exporter(), services.loader(), services.tables(), services.backupJobs())
                     .bindService())
             .service(new HistoryService(services.erasures(), ADMIN_TIMEOUT).bindService())
             .frames(frames)

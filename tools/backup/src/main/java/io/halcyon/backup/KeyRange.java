@@ -2,6 +2,7 @@ package io.halcyon.backup;
 
 import io.halcyon.core.backup.RecordReader;
 import io.halcyon.core.key.StoredKey;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /// A range of stored keys, `start` inclusive, `end` exclusive.
@@ -9,6 +10,9 @@ public record KeyRange(byte[] start, byte[] end) {
   /// All key-value and SQL data.
   public static final KeyRange ALL =
       new KeyRange(new byte[] {StoredKey.KV}, new byte[] {StoredKey.SQL + 1});
+
+  public static final KeyRange SQL =
+      new KeyRange(new byte[] {StoredKey.SQL}, new byte[] {StoredKey.SQL + 1});
 
   public static final KeyRange NONE =
       new KeyRange(new byte[] {StoredKey.KV}, new byte[] {StoredKey.KV});
@@ -24,6 +28,20 @@ public record KeyRange(byte[] start, byte[] end) {
       throw new IllegalStateException("a stored key has an end");
     }
     return new KeyRange(start, end);
+  }
+
+  /// Returns the range of the SQL keys that have a storage id.
+  public static KeyRange storage(int id) {
+    return new KeyRange(storagePrefix(id), storagePrefix(id + 1));
+  }
+
+  private static byte[] storagePrefix(int id) {
+    return ByteBuffer.allocate(1 + Integer.BYTES).put(StoredKey.SQL).putInt(id).array();
+  }
+
+  /// Returns whether a record's key is at or after the end.
+  public boolean precedes(RecordReader record) {
+    return compare(end, record) <= 0;
   }
 
   public boolean contains(RecordReader record) {

@@ -1,14 +1,19 @@
 package io.halcyon.backup;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.halcyon.core.backup.RecordReader;
 import io.halcyon.core.backup.RecordWriter;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.proto.internal.v1.StoredLease;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /// The key-value pairs that are attached to leases at one timestamp. No lease outlives its cluster,
 /// so a copy of such a pair expires at the lease's deadline instead. See
@@ -34,6 +39,27 @@ public final class LeasedKeys {
 
   private LeasedKeys(Map<Version, Long> deadlines) {
     this.deadlines = Map.copyOf(deadlines);
+  }
+
+  /// An attached version, as a job stores it.
+  record Stored(byte[] key, long timestamp, long deadline) {}
+
+  @JsonValue
+  List<Stored> stored() {
+    List<Stored> all = new ArrayList<>();
+    deadlines.forEach((version, deadline) ->
+        all.add(new Stored(version.key().array(), version.timestamp(), deadline)));
+    return all;
+  }
+
+  @JsonCreator
+  static LeasedKeys of(List<Stored> stored) {
+    return new LeasedKeys(
+        stored.stream()
+            .collect(
+                Collectors.toMap(
+                    each -> new Version(ByteBuffer.wrap(each.key()), each.timestamp()),
+                    Stored::deadline)));
   }
 
   /// Collects the records of {@link #RANGE}. A key's last record counts. Not thread-safe.

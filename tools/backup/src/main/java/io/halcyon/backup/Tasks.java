@@ -1,10 +1,11 @@
 package io.halcyon.backup;
 
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -17,26 +18,37 @@ public final class Tasks {
 
   private Tasks() {}
 
-  /// Returns the results in task order. If a task fails, the others are interrupted.
+  /// Works on an item, and returns the items that replace it.
+  @FunctionalInterface
+  public interface Worker<T> {
+    List<? extends T> work(T item) throws IOException, InterruptedException;
+  }
+
+  /// Works on items until none is left; replacements go first. If one fails, the others are
+  /// interrupted.
   ///
-  /// @param atOnce the maximum number of concurrent tasks
+  /// @param atOnce the maximum number of items in progress
   /// @param look a callback invoked periodically on the calling thread
-  /// @throws IOException if a task threw it; any other exception from a task must be unchecked
-  public static <T> List<T> run(List<? extends Callable<T>> tasks, int atOnce, Runnable look)
+  public static <T> void drain(
+      List<? extends T> items, int atOnce, Worker<T> worker, Runnable look)
       throws IOException, InterruptedException {
+    Deque<T> waiting = new ArrayDeque<>(items);
     try (ExecutorService threads =
-        Executors.newFixedThreadPool(
-            atOnce, Thread.ofVirtual().name("halcyon-backup-", 0).factory())) {
+        Executors.newThreadPerTaskExecutor(
+            Thread.ofVirtual().name("halcyon-backup-", 0).factory())) {
+      var finished = new ExecutorCompletionService<List<? extends T>>(threads);
       try {
-        List<Future<T>> running = new ArrayList<>();
-        for (Callable<T> task : tasks) {
-          running.add(threads.submit(task));
+        for (int running = 0; running > 0 || !waiting.isEmpty(); look.run()) {
+          for (; running < atOnce && !waiting.isEmpty(); running++) {
+            T item = waiting.remove();
+            var _ = finished.submit(() -> worker.work(item));
+          }
+          Future<List<? extends T>> next = finished.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+          if (next != null) {
+            running--;
+            await(next, look).reversed().forEach(waiting::addFirst);
+          }
         }
-        List<T> results = new ArrayList<>();
-        for (Future<T> one : running) {
-          results.add(await(one, look));
-        }
-        return results;
       } finally {
         threads.shutdownNow();
       }

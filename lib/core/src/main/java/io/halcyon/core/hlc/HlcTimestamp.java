@@ -1,5 +1,9 @@
 package io.halcyon.core.hlc;
 
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+
 /// A hybrid logical clock (HLC) timestamp: `milliseconds since 1970 (48 bits) | counter (16 bits)`.
 ///
 /// Hot paths use the packed `long` directly. Packed values are non-negative, so they compare as
@@ -46,5 +50,32 @@ public record HlcTimestamp(long packed) implements Comparable<HlcTimestamp> {
   @Override
   public String toString() {
     return millis() + "." + counter();
+  }
+
+  /// Parses `1764000000000.3`, `2026-01-31T12:00:00Z`, or the packed number that server messages
+  /// and the gRPC API use.
+  ///
+  /// @throws IllegalArgumentException with a user-facing message if the text has none of these
+  ///   forms
+  public static HlcTimestamp parse(String typed) {
+    try {
+      if (typed.contains("T")) {
+        Instant instant = OffsetDateTime.parse(typed).toInstant();
+        return ofMillis(instant.toEpochMilli());
+      }
+      int dot = typed.indexOf('.');
+      long millis = Long.parseLong(dot < 0 ? typed : typed.substring(0, dot));
+      if (millis > millisOf(MAX_PACKED) && dot < 0) {
+        return new HlcTimestamp(millis);
+      }
+      int counter = dot < 0 ? 0 : Integer.parseInt(typed.substring(dot + 1));
+      if (counter < 0 || counter > 0xFFFF) {
+        throw new NumberFormatException("counter out of range");
+      }
+      return new HlcTimestamp(packMillis(millis) | counter);
+    } catch (DateTimeParseException | IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "not a timestamp: " + typed + " (write 1764000000000.3 or 2026-01-31T12:00:00Z)", e);
+    }
   }
 }

@@ -7,6 +7,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.TokenSet;
 import io.halcyon.node.replica.command.Reply;
 import io.halcyon.node.replica.evaluation.CurrentParticipant;
 import io.halcyon.node.replica.evaluation.ResolvedTimestamps;
@@ -23,7 +24,9 @@ import io.halcyon.txn.participant.IntentIndex;
 import io.halcyon.txn.record.Intent;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
+import java.nio.BufferUnderflowException;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Serves pages of backups at a shard's leader. It reads the store directly, so writers are not
@@ -111,12 +114,25 @@ public final class Exports {
     if (resolved < readAt || !blocking.isEmpty()) {
       return ShardExportResponse.newBuilder().addAllBlocking(blocking).build();
     }
+    Predicate<byte[]> wanted = wanted(request, ownership);
     ShardExportResponse page =
-        read(request, new ExportRange(start, end, since, readAt, limit(request), ownership::owns));
+        read(request, new ExportRange(start, end, since, readAt, limit(request), wanted));
     if (data.ownership() != ownership) {
       throw failed(new Failure.NotOwner(role.shard(), data.ownership().epoch()));
     }
     return page;
+  }
+
+  private static Predicate<byte[]> wanted(ShardExportRequest request, Ownership ownership) {
+    if (request.getTokens().isEmpty()) {
+      return ownership::owns;
+    }
+    try {
+      TokenSet tokens = TokenSet.decode(request.getTokens().asReadOnlyByteBuffer());
+      return key -> ownership.owns(key) && tokens.contains(StoredKey.token(key));
+    } catch (BufferUnderflowException _) {
+      throw failed(new Failure.Invalid("an export's token ranges are cut off"));
+    }
   }
 
   private ShardExportResponse read(ShardExportRequest request, ExportRange range) {

@@ -38,6 +38,11 @@ public record Archive(BackupDirectory place) {
     return place.store().size(MARKER) >= 0;
   }
 
+  /// Returns whether a folder of the location is reserved for a continuous backup that is there.
+  public boolean reserves(String folder) throws IOException {
+    return Set.of(FULL, "log", "writers").contains(folder) && exists();
+  }
+
   /// Returns the location as a path or URL.
   public String name() {
     return place.store().place();
@@ -131,10 +136,10 @@ public record Archive(BackupDirectory place) {
     return segments;
   }
 
-  /// Deletes interrupted full backups. No full backup may be running.
-  void deleteUnfinished() throws IOException {
+  /// Deletes the interrupted full backups before a timestamp. A later writer begins no earlier one.
+  void deleteUnfinished(long before) throws IOException {
     for (long timestamp : fullTimestamps()) {
-      if (!full(timestamp).isBackup()) {
+      if (timestamp < before && !full(timestamp).isBackup()) {
         full(timestamp).delete();
       }
     }

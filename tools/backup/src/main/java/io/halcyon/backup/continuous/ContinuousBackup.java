@@ -3,12 +3,15 @@ package io.halcyon.backup.continuous;
 import io.halcyon.backup.BackupException;
 import io.halcyon.backup.format.Manifest;
 import io.halcyon.backup.format.Segment;
+import io.halcyon.backup.parts.Execution;
+import io.halcyon.backup.parts.TokenExports;
 import io.halcyon.backup.rpc.BackupRegistry;
 import io.halcyon.backup.rpc.Exports;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.BeginExportRequest;
 import io.halcyon.proto.v1.BeginExportResponse;
+import io.halcyon.proto.v1.RecordBackupRequest;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -26,8 +29,9 @@ public final class ContinuousBackup implements AutoCloseable {
   /// Each report changes the cluster state, which is sent to every process.
   private static final Duration REPORT_EVERY = Duration.ofSeconds(25);
 
+  /// @param interval the time between rounds
   /// @param keep how far back point-in-time restore remains possible
-  public record Retention(Duration fullEvery, Duration keep) {}
+  public record Settings(Duration interval, Duration fullEvery, Duration keep) {}
 
   /// Receives progress events, on any thread.
   public interface Listener {
@@ -41,6 +45,7 @@ public final class ContinuousBackup implements AutoCloseable {
   private final Exports cluster;
   private final BackupRegistry registry;
   private final Archive archive;
+  private final Duration interval;
   private final Listener listener;
   private final WriterLease lease;
   private final FullBackups fulls;
@@ -51,18 +56,20 @@ public final class ContinuousBackup implements AutoCloseable {
 
   private long reported;
 
+  /// @param execution runs the full backups
   public ContinuousBackup(
-      Exports cluster,
+      Execution<? extends Exports> execution,
       BackupRegistry registry,
       Archive archive,
-      Retention retention,
+      Settings settings,
       Listener listener) {
-    this.cluster = cluster;
+    this.cluster = execution.cluster();
+    this.interval = settings.interval();
     this.registry = registry;
     this.archive = archive;
     this.listener = listener;
     this.lease = new WriterLease(archive, LEASE_TIMEOUT);
-    this.fulls = new FullBackups(cluster, archive, retention, listener);
+    this.fulls = new FullBackups(execution, archive, settings, listener);
   }
 
   /// Acquires the archive's writer lease.
@@ -71,7 +78,7 @@ public final class ContinuousBackup implements AutoCloseable {
   ///   another cluster
   public void open() throws IOException, InterruptedException {
     BeginExportResponse now = cluster.begin(BeginExportRequest.getDefaultInstance());
-    SegmentExport.requireReadable(cluster, now);
+    new TokenExports(cluster).awaitResolved(now);
     clusterId = now.getClusterId();
     archive.create();
     lease.acquire();
@@ -103,10 +110,11 @@ public final class ContinuousBackup implements AutoCloseable {
       return;
     }
     if (head == 0 || !append(now)) {
-      fulls.takeNow(now.getAtTimestamp());
+      head = fulls.takeNow(now.getAtTimestamp(), at -> registry.protect(archive.name(), at));
       reported = 0;
+    } else {
+      head = now.getAtTimestamp();
     }
-    head = now.getAtTimestamp();
     try {
       if (reported <= FullBackups.minus(head, REPORT_EVERY)) {
         report();
@@ -120,7 +128,7 @@ public final class ContinuousBackup implements AutoCloseable {
   private boolean append(BeginExportResponse now) throws IOException, InterruptedException {
     Segment segment = new Segment(head, now.getAtTimestamp());
     try {
-      listener.segment(segment, new SegmentExport(cluster, archive.log(), segment).run(now));
+      listener.segment(segment, SegmentExport.write(cluster, now, archive.log(), segment));
       return true;
     } catch (HalcyonException e) {
       if (!(e.failure() instanceof Failure.OutOfRange)) {
@@ -128,7 +136,7 @@ public final class ContinuousBackup implements AutoCloseable {
       }
       // A node whose clock is far behind rejects the segment's end with the same failure, which is
       // not a gap.
-      SegmentExport.requireReadable(cluster, now);
+      new TokenExports(cluster).awaitResolved(now);
       listener.gap(
           "%s has a gap from %s to %s, because the cluster no longer has that history (%s); taking a full backup"
               .formatted(
@@ -142,8 +150,20 @@ public final class ContinuousBackup implements AutoCloseable {
 
   private void report() {
     registry.protect(archive.name(), head);
-    registry.record(archive.name(), fulls.oldest(), head, true);
+    registry.record(
+        RecordBackupRequest.newBuilder()
+            .setPlace(archive.name())
+            .setOldestTimestamp(fulls.oldest())
+            .setTimestamp(head)
+            .setContinuous(true)
+            .setIntervalMillis(interval.toMillis())
+            .build());
     reported = head;
+  }
+
+  /// Returns the timestamp up to which every change is backed up; 0 if there is none.
+  public long head() {
+    return head;
   }
 
   /// Waits for a running full backup, and reports the archive's end timestamp to the cluster.

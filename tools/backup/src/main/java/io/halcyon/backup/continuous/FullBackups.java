@@ -4,13 +4,17 @@ import io.halcyon.backup.BackupException;
 import io.halcyon.backup.KeyRange;
 import io.halcyon.backup.Tasks;
 import io.halcyon.backup.create.BackupRun;
+import io.halcyon.backup.parts.Execution;
 import io.halcyon.backup.rpc.Exports;
+import io.halcyon.backup.rpc.Retries;
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Takes the full backups of an archive and deletes expired files, concurrently with the log
@@ -21,9 +25,11 @@ final class FullBackups implements AutoCloseable {
   /// The interval between expiry runs, and the delay before a failed backup is retried.
   private static final Duration CHECK_EVERY = Duration.ofMinutes(10);
 
-  private final Exports cluster;
+  private static final String BEGUN = "full backup";
+
+  private final Execution<? extends Exports> execution;
   private final Archive archive;
-  private final ContinuousBackup.Retention retention;
+  private final ContinuousBackup.Settings retention;
   private final ContinuousBackup.Listener listener;
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofVirtual().name("halcyon-backup-full").factory());
@@ -33,11 +39,11 @@ final class FullBackups implements AutoCloseable {
   private volatile long oldest;
 
   FullBackups(
-      Exports cluster,
+      Execution<? extends Exports> execution,
       Archive archive,
-      ContinuousBackup.Retention retention,
+      ContinuousBackup.Settings retention,
       ContinuousBackup.Listener listener) {
-    this.cluster = cluster;
+    this.execution = execution;
     this.archive = archive;
     this.retention = retention;
     this.listener = listener;
@@ -58,22 +64,42 @@ final class FullBackups implements AutoCloseable {
     return oldest;
   }
 
-  /// Takes a full backup on this thread.
-  void takeNow(long at) throws IOException, InterruptedException {
+  /// Takes a full backup on this thread, or finishes an interrupted one, and returns its timestamp.
+  ///
+  /// @param finished gets that timestamp while the execution still protects it
+  long takeNow(long now, LongConsumer finished) throws IOException, InterruptedException {
     await();
-    take(at);
+    return take(now, finished);
   }
 
-  private void take(long at) throws IOException, InterruptedException {
-    archive.deleteUnfinished();
-    var request = new BackupRun.Request(archive.full(at), at, null, KeyRange.ALL);
+  private long take(long now, LongConsumer finished) throws IOException, InterruptedException {
+    long at = execution.once(BEGUN, Long.class, () -> now);
+    archive.deleteUnfinished(at);
+    var request = new BackupRun.Request(archive.full(at), at, null, KeyRange.ALL, "");
     try {
-      listener.fullBackup(new BackupRun(cluster, request, (_, _) -> {}).run());
-    } catch (BackupException e) {
-      // For example, rebalancing outpaced the backup. Such a failure must not stop the log.
+      listener.fullBackup(new BackupRun(execution, request).run());
+    } catch (HalcyonException e) {
+      if (!execution.isResumable() || !Retries.isTransient(e.failure())) {
+        discard();
+      }
+      throw e;
+    } catch (IOException | BackupException e) {
+      discard();
+      // Such a failure must not stop the log.
       throw new IOException("a full backup failed: " + e.getMessage(), e);
     }
+    finished.accept(at);
+    execution.reset();
     newest = at;
+    return at;
+  }
+
+  private void discard() throws IOException, InterruptedException {
+    try {
+      BackupRun.discard(execution);
+    } finally {
+      execution.reset();
+    }
   }
 
   /// Starts a backup or expiry run if one is due, or rethrows the failure of the previous run.
@@ -92,8 +118,8 @@ final class FullBackups implements AutoCloseable {
           thread.submit(() -> {
             // Also expire before the backup, to free space on a full disk.
             archive.expire(minus(head, retention.keep()));
-            if (due) {
-              take(head);
+            if (due || execution.recall(BEGUN, Long.class) != null) {
+              var _ = take(head, _ -> {});
               archive.expire(minus(head, retention.keep()));
             }
             oldest = archive.oldest();

@@ -1,14 +1,15 @@
 package io.halcyon.backup.create;
 
-import com.google.protobuf.ByteString;
 import io.halcyon.backup.BackupException;
+import io.halcyon.backup.CatalogKeys;
 import io.halcyon.backup.KeyRange;
 import io.halcyon.backup.LeasedKeys;
-import io.halcyon.backup.Watcher;
 import io.halcyon.backup.format.BackupClaim;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.DataFile;
 import io.halcyon.backup.format.Manifest;
+import io.halcyon.backup.parts.Execution;
+import io.halcyon.backup.parts.TokenExports;
 import io.halcyon.backup.rpc.Exports;
 import io.halcyon.core.backup.RecordReader;
 import io.halcyon.core.failure.HalcyonException;
@@ -17,20 +18,21 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.proto.v1.BeginExportRequest;
 import io.halcyon.proto.v1.BeginExportResponse;
-import io.halcyon.proto.v1.ExportRequest;
-import io.halcyon.proto.v1.ExportResponse;
+import io.halcyon.raftstorage.engine.rocks.Database;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Takes one backup: it exports all shards at one timestamp, several at a time, each into its own
-/// files. Memory is bounded by a few pages for each shard in progress. The target contains a backup
-/// only after the run has succeeded.
-///
-/// If tokens move between shards meanwhile, the run resumes at the same timestamp from the key that
-/// all shards have reached (docs/internals/mvcc-storage.md#garbage-collection).
+/// Takes one backup: it exports all tokens at one timestamp, in one part for each shard. Memory is
+/// bounded by a few pages for each part in progress. The target contains a backup only after the
+/// run has succeeded.
 ///
 /// Used by one thread.
 public final class BackupRun {
@@ -40,56 +42,61 @@ public final class BackupRun {
   /// @param at packed timestamp; 0: now
   /// @param base the base of an incremental backup; null for a full backup
   /// @param range the keys to back up
+  /// @param database the only database to back up, named as in SQL; empty for all
   public record Request(
-      BackupDirectory to, long at, @Nullable BackupDirectory base, KeyRange range) {}
+      BackupDirectory to,
+      long at,
+      @Nullable BackupDirectory base,
+      KeyRange range,
+      String database) {}
 
-  private static final int PAGE_BYTES = 2 << 20;
+  private static final Logger log = LoggerFactory.getLogger(BackupRun.class);
   private static final long FILE_BYTES = 64L << 20;
+  private static final String PLAN = "backup";
+  private static final String END = "backup end";
 
-  /// The limit on consecutive ring changes without progress.
-  private static final int FRUITLESS_MAX = 20;
+  /// @param manifest without files and completion time
+  private record Plan(Manifest manifest, ExportTask export) {}
 
-  private final Exports cluster;
+  /// @param sealed the manifest's file if it is encrypted, because each encryption gives other bytes
+  private record End(String time, byte[] sealed) {}
+
+  private final Execution<? extends Exports> execution;
   private final Request request;
-  private final Watcher watcher;
   private final BackupDirectory target;
   private final long fileBytes;
 
-  public BackupRun(Exports cluster, Request request, Watcher watcher) {
-    this(cluster, request, watcher, FILE_BYTES);
+  public BackupRun(Execution<? extends Exports> execution, Request request) {
+    this(execution, request, FILE_BYTES);
   }
 
-  BackupRun(Exports cluster, Request request, Watcher watcher, long fileBytes) {
-    this.cluster = cluster;
+  BackupRun(Execution<? extends Exports> execution, Request request, long fileBytes) {
+    this.execution = execution;
     this.request = request;
-    this.watcher = watcher;
     this.target = request.to();
     this.fileBytes = fileBytes;
   }
 
-  /// Takes the backup.
+  /// Takes the backup, or continues the one that the execution has begun.
   ///
   /// @throws BackupException if the target is not empty, or the base is incompatible
   /// @throws HalcyonException if the cluster cannot deliver the data
   /// @throws IOException if a file cannot be written
   public Manifest run() throws IOException, InterruptedException {
-    Manifest base = base();
-    target.begin();
-    BeginExportResponse plan = plan(request.at(), base);
-    BackupClaim claim = BackupClaim.take(target);
-    WrittenFiles files = new WrittenFiles(target);
-    Manifest manifest;
-    try {
-      manifest = export(plan, base, files);
-    } catch (IOException | HalcyonException | BackupException e) {
-      if (files.all().isEmpty()) {
-        release(claim, e);
+    Plan plan = execution.once(PLAN, Plan.class, this::plan);
+    BackupClaim claim = BackupClaim.take(target, plan.export().claim());
+    if (execution.recall(END, End.class) == null) {
+      try {
+        export(plan);
+      } catch (IOException | HalcyonException | BackupException e) {
+        if (!execution.isResumable() && execution.files().isEmpty()) {
+          release(claim, e);
+        }
+        throw e;
       }
-      throw e;
     }
     claim.requireHeld();
-    target.finish(manifest);
-    return manifest;
+    return finish(execution, plan);
   }
 
   private static void release(BackupClaim claim, Exception failure) {
@@ -100,105 +107,177 @@ public final class BackupRun {
     }
   }
 
-  private Manifest export(BeginExportResponse first, @Nullable Manifest base, WrittenFiles files)
+  private void export(Plan plan) throws IOException, InterruptedException {
+    Manifest manifest = plan.manifest();
+    long oldest = manifest.base() == null ? manifest.timestamp() : manifest.since();
+    execution.protect(oldest);
+    byte[] start = plan.export().ranges().getFirst().keys().start();
+    execution.run(plan.export(), TokenExports.parts(begin(manifest.timestamp(), ""), start), 0);
+    // Fails if the protection has ended meanwhile; a dropped tablespace may then have been skipped.
+    execution.protect(oldest);
+  }
+
+  /// Every owner of a job writes the same bytes, so a former one cannot damage the backup.
+  private static Manifest finish(Execution<?> execution, Plan plan)
       throws IOException, InterruptedException {
-    BeginExportResponse plan = first;
+    BackupDirectory target = execution.root().at(plan.export().location());
+    List<DataFile> files = new ArrayList<>(execution.files());
+    files.sort(
+        Comparator.comparingInt(DataFile::shard)
+            .thenComparing(DataFile::firstKey, Arrays::compareUnsigned));
+    End end =
+        execution.once(
+            END,
+            End.class,
+            () -> {
+              String now = Instant.ofEpochMilli(SystemClock.INSTANCE.millis()).toString();
+              Manifest whole = plan.manifest().finished(now, files);
+              return new End(now, target.isEncrypted() ? target.encode(whole) : new byte[0]);
+            });
+    Manifest manifest = plan.manifest().finished(end.time(), files);
+    target.finish(target.isEncrypted() ? end.sealed() : target.encode(manifest));
+    if (execution.isResumable()) {
+      removeUnlisted(target, manifest);
+    }
+    return manifest;
+  }
+
+  /// A backup needs no permission to delete.
+  private static void removeUnlisted(BackupDirectory target, Manifest manifest) {
+    try {
+      target.removeUnlisted(manifest);
+    } catch (IOException e) {
+      log.atWarn()
+          .addKeyValue("problem", e.getMessage())
+          .log("the files of interrupted parts stay in a finished backup");
+    }
+  }
+
+  /// Deletes the backup that an execution has begun. If all its data has been written, it is
+  /// completed instead, because a former owner of the job may be writing its manifest. 
+  public static void discard(Execution<?> execution) throws IOException, InterruptedException {
+    execution.stopParts();
+    Plan plan = execution.recall(PLAN, Plan.class);
+    if (plan == null) {
+      return;
+    }
+    BackupDirectory target = execution.root().at(plan.export().location());
+    BackupClaim claim = new BackupClaim(target, plan.export().claim());
+    if (claim.isHeld() && !target.isBackup() && execution.recall(END, End.class) != null) {
+      try {
+        var _ = finish(execution, plan);
+      } catch (IOException e) {
+        log.atInfo().addKeyValue("problem", e.getMessage()).log("a backup cannot be completed");
+      }
+    }
+    claim.discardUnfinished();
+  }
+
+  private Plan plan() throws IOException, InterruptedException {
+    Manifest base = base();
+    target.begin();
+    BeginExportResponse now = begin(request.at(), request.database());
+    Manifest.Database database = database(now);
+    check(now, base, database);
     // A backup of all keys has the leases' own records, which a restore applies.
-    LeasedKeys leased = request.range().hasSql() ? LeasedKeys.NONE : leasedKeys(plan);
-    ByteString from = ByteString.copyFrom(request.range().start());
-    for (int fruitless = 0; fruitless < FRUITLESS_MAX; ) {
-      long before = files.records();
-      Optional<ByteString> reached =
-          new RingExport(cluster, files, leased, fileBytes)
-              .run(
-                  page(plan, base, from),
-                  plan.getShardsList(),
-                  records -> watcher.at(before + records, -1));
-      if (reached.isEmpty()) {
-        return manifest(plan, base, files.all());
-      }
-      fruitless = reached.get().equals(from) ? fruitless + 1 : 0;
-      from = reached.get();
-      files.keep(new KeyRange(request.range().start(), from.toByteArray()));
-      plan = plan(plan.getAtTimestamp(), base);
+    LeasedKeys leased = request.range().hasSql() ? LeasedKeys.NONE : leasedKeys(now);
+    KeyRange range = database == null ? request.range() : KeyRange.SQL;
+    var manifest =
+        new Manifest(
+            Manifest.FORMAT,
+            "%016x%016x".formatted(Randomness.identity(), Randomness.identity()),
+            now.getClusterId(),
+            "",
+            now.getAtTimestamp(),
+            base == null ? null : new Manifest.Base(base.id(), location(), base.timestamp()),
+            range.start(),
+            range.end(),
+            now.getShardsCount(),
+            List.of(),
+            database);
+    List<ExportTask.Range> ranges =
+        database == null
+            ? List.of(new ExportTask.Range(range, manifest.since()))
+            : ranges(database, base);
+    return new Plan(
+        manifest,
+        new ExportTask(execution.locate(target), Randomness.identity(), now.getAtTimestamp(), ranges, leased, fileBytes));
+  }
+
+  private Manifest.@Nullable Database database(BeginExportResponse now) {
+    if (request.database().isEmpty()) {
+      return null;
     }
-    throw tooManyMoves();
-  }
-
-  private static BackupException tooManyMoves() {
-    return new BackupException(
-        "rebalancing moves data faster than the backup can read it; retry after halcyon "
-            + "admin rebalance pause");
-  }
-
-  private LeasedKeys leasedKeys(BeginExportResponse first) {
-    BeginExportResponse plan = first;
-    for (int attempt = 0; attempt < FRUITLESS_MAX; attempt++) {
-      var leased = new LeasedKeys.Builder();
-      ExportRequest page =
-          page(plan, null, ByteString.copyFrom(LeasedKeys.RANGE.start())).toBuilder()
-              .setEnd(ByteString.copyFrom(LeasedKeys.RANGE.end()))
-              .build();
-      if (plan.getShardsList().stream()
-          .allMatch(shard -> readLeases(page.toBuilder().setShard(shard), leased))) {
-        return leased.build();
-      }
-      plan = plan(plan.getAtTimestamp(), null);
+    if (!now.hasDatabase()) {
+      throw new BackupException("a router is too old for --database; upgrade all routers");
     }
-    throw tooManyMoves();
+    return new Manifest.Database(
+        now.getDatabase().getName(), now.getDatabase().getStorageIdsList());
   }
 
-  /// Returns false if the ring has changed.
-  private boolean readLeases(ExportRequest.Builder next, LeasedKeys.Builder leased) {
-    while (true) {
-      ExportResponse page = cluster.export(next.build());
-      for (var record = new RecordReader(page.getRecords().toByteArray()); record.next(); ) {
-        leased.add(record);
+  /// A storage id that the base lacks is exported in full: it may have been filled before the base,
+  /// and published after it.
+  private static List<ExportTask.Range> ranges(
+      Manifest.Database database, @Nullable Manifest base) {
+    long since = base == null ? 0 : base.timestamp();
+    Manifest.Database before = base == null ? null : base.database();
+    Set<Integer> known = Set.copyOf((before == null ? database : before).storageIds());
+    List<ExportTask.Range> ranges = new ArrayList<>();
+    ranges.add(new ExportTask.Range(CatalogKeys.RANGE, since));
+    for (int id : database.storageIds()) {
+      var next = new ExportTask.Range(KeyRange.storage(id), known.contains(id) ? since : 0);
+      ExportTask.Range last = ranges.getLast();
+      if (last.since() == next.since() && Arrays.equals(last.keys().end(), next.keys().start())) {
+        KeyRange both = new KeyRange(ranges.removeLast().keys().start(), next.keys().end());
+        next = new ExportTask.Range(both, next.since());
       }
-      if (page.getRingMoved() || page.getResume().isEmpty()) {
-        return !page.getRingMoved();
-      }
-      next.setStart(page.getResume());
+      ranges.add(next);
     }
+    return ranges;
   }
 
-  private BeginExportResponse plan(long at, @Nullable Manifest base) {
-    BeginExportResponse plan =
-        cluster.begin(BeginExportRequest.newBuilder().setAtTimestamp(at).build());
-    check(plan, base);
-    return plan;
+  private LeasedKeys leasedKeys(BeginExportResponse now) throws IOException, InterruptedException {
+    var leased = new LeasedKeys.Builder();
+    new TokenExports(execution.cluster())
+        .forEachPage(
+            now,
+            TokenExports.request(LeasedKeys.RANGE, now.getAtTimestamp())
+                .setPlace(target.store().place())
+                .build(),
+            page -> {
+              synchronized (leased) {
+                for (var record = new RecordReader(page.records()); record.next(); ) {
+                  leased.add(record);
+                }
+              }
+            });
+    return leased.build();
   }
 
-  private ExportRequest page(BeginExportResponse plan, @Nullable Manifest base, ByteString from) {
-    return ExportRequest.newBuilder()
-        .setPlace(target.store().place())
-        .setEpoch(plan.getEpoch())
-        .setStart(from)
-        .setEnd(ByteString.copyFrom(request.range().end()))
-        .setAtTimestamp(plan.getAtTimestamp())
-        .setSinceTimestamp(base == null ? 0 : base.timestamp())
-        .setLimitBytes(PAGE_BYTES)
-        .build();
+  private BeginExportResponse begin(long at, String database) {
+    return execution
+        .cluster()
+        .begin(BeginExportRequest.newBuilder().setAtTimestamp(at).setDatabase(database).build());
   }
 
   private @Nullable Manifest base() throws IOException {
     BackupDirectory place = request.base();
-    if (place == null) {
-      return null;
-    }
-    Manifest base = place.manifest();
-    if (!new KeyRange(base.start(), base.end()).covers(request.range())) {
-      throw new BackupException(
-          place.store().place() + " has fewer keys than are to be backed up; take a full backup");
-    }
-    return base;
+    return place == null ? null : place.manifest();
   }
 
-  private void check(BeginExportResponse plan, @Nullable Manifest base) {
+  private void check(
+      BeginExportResponse plan, @Nullable Manifest base, Manifest.@Nullable Database database) {
     if (base == null || request.base() == null) {
       return;
     }
     String place = request.base().store().place();
+    Manifest.Database held = base.database();
+    KeyRange range = database == null ? request.range() : KeyRange.SQL;
+    if (!new KeyRange(base.start(), base.end()).covers(range)
+        || (held != null && (database == null || !held.name().equals(database.name())))) {
+      throw new BackupException(
+          place + " has fewer keys than are to be backed up; take a full backup");
+    }
     if (!base.clusterId().equals(plan.getClusterId())) {
       throw new BackupException(
           place + " is a backup of another cluster (" + base.clusterId() + "); take a full backup");
@@ -211,21 +290,6 @@ public final class BackupRun {
               + ", which is not before "
               + new HlcTimestamp(plan.getAtTimestamp()));
     }
-  }
-
-  private Manifest manifest(
-      BeginExportResponse plan, @Nullable Manifest base, List<DataFile> files) {
-    return new Manifest(
-        Manifest.FORMAT,
-        "%016x%016x".formatted(Randomness.identity(), Randomness.identity()),
-        plan.getClusterId(),
-        Instant.ofEpochMilli(SystemClock.INSTANCE.millis()).toString(),
-        plan.getAtTimestamp(),
-        base == null ? null : new Manifest.Base(base.id(), location(), base.timestamp()),
-        request.range().start(),
-        request.range().end(),
-        plan.getShardsCount(),
-        files);
   }
 
   /// Returns the base's location relative to the new backup, so that both can be moved together.

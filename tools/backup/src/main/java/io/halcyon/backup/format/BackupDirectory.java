@@ -6,15 +6,19 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.halcyon.backup.BackupException;
 import io.halcyon.backup.store.Store;
+import io.halcyon.core.runtime.Lists;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -41,10 +45,10 @@ public final class BackupDirectory {
       Pattern.compile(
           "(MANIFEST\\.json(\\.sha256)?|data/[a-z0-9-]+\\.records|"
               + BackupClaim.FILES
-              + ")(\\.tmp|\\.upload)?");
+              + ")((\\.[0-9a-f]{16})?\\.tmp|\\.upload)?");
 
   private static final String CHECKSUM = "MANIFEST.json.sha256";
-  private static final String DATA = "data";
+  static final String DATA = "data";
   private static final long MANIFEST_BYTES_MAX = 256L << 20;
 
   private static final ObjectMapper JSON =
@@ -109,7 +113,7 @@ public final class BackupDirectory {
       store.remove(MANIFEST);
     }
     for (String file : store.files()) {
-      if (BACKUP_FILE.matcher(file).matches()) {
+      if (isBackupFile(file)) {
         store.remove(file);
       }
     }
@@ -179,18 +183,60 @@ public final class BackupDirectory {
     store.remove(DATA + "/" + file.name());
   }
 
-  /// Completes the backup by writing its manifest. All record files must have been written.
-  public void finish(Manifest manifest) throws IOException {
-    byte[] bytes = JSON.writeValueAsBytes(manifest);
-    if (key != null) {
-      SealedManifest sealed =
-          new SealedManifest(
-              Manifest.FORMAT, BackupKey.SCHEME, key.fingerprint(), key.encrypt(bytes, MANIFEST));
-      bytes = JSON.writeValueAsBytes(sealed);
+  public boolean isEncrypted() {
+    return key != null;
+  }
+
+  /// Deletes the record files, finished or not, that a manifest does not list.
+  public void removeUnlisted(Manifest manifest) throws IOException {
+    Set<String> listed = Set.copyOf(Lists.map(manifest.files(), file -> DATA + "/" + file.name()));
+    for (String file : store.files()) {
+      if (file.startsWith(DATA + "/") && isBackupFile(file) && !listed.contains(file)) {
+        store.remove(file);
+      }
     }
-    store.create(
-        CHECKSUM, (sha256(bytes) + "  " + MANIFEST + "\n").getBytes(StandardCharsets.UTF_8));
-    store.create(MANIFEST, bytes);
+  }
+
+  static boolean isBackupFile(String name) {
+    return BACKUP_FILE.matcher(name).matches();
+  }
+
+  /// Returns the content of a manifest's file.
+  public byte[] encode(Manifest manifest) throws IOException {
+    byte[] bytes = JSON.writeValueAsBytes(manifest);
+    return key == null
+        ? bytes
+        : JSON.writeValueAsBytes(
+            new SealedManifest(
+                Manifest.FORMAT, BackupKey.SCHEME, key.fingerprint(), key.encrypt(bytes, MANIFEST)));
+  }
+
+  /// Completes the backup by writing its manifest. All record files must have been written. May be
+  /// repeated with the same bytes.
+  ///
+  /// @param manifest the result of {@link #encode}
+  public void finish(byte[] manifest) throws IOException {
+    String sum = sha256(manifest) + "  " + MANIFEST + "\n";
+    createOnce(CHECKSUM, sum.getBytes(StandardCharsets.UTF_8));
+    createOnce(MANIFEST, manifest);
+  }
+
+  private void createOnce(String name, byte[] bytes) throws IOException {
+    try {
+      store.create(name, bytes);
+    } catch (FileAlreadyExistsException e) {
+      if (store.size(name) < 0) {
+        // An interrupted attempt has left its temporary file.
+        store.write(name, bytes);
+      } else if (!has(name, bytes)) {
+        throw e;
+      }
+    }
+  }
+
+  /// Returns whether a file exists and has the given content.
+  boolean has(String name, byte[] bytes) throws IOException {
+    return store.size(name) == bytes.length && Arrays.equals(read(name, bytes.length), bytes);
   }
 
   /// Reads the manifest and checks it against its checksum.

@@ -1,5 +1,7 @@
 package io.halcyon.backup.format;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.halcyon.backup.KeyRange;
 import io.halcyon.core.hlc.HlcTimestamp;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param end the end of the range, exclusive
 /// @param shards the cluster's shard count
 /// @param files the record files, in no particular order
+/// @param database null unless the backup has the rows of only one database
 public record Manifest(
     int format,
     String id,
@@ -27,7 +30,8 @@ public record Manifest(
     byte[] start,
     byte[] end,
     int shards,
-    List<DataFile> files) {
+    List<DataFile> files,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Database database) {
   public static final int FORMAT = 2;
 
   /// The base of an incremental backup.
@@ -36,6 +40,17 @@ public record Manifest(
   /// @param location the base's location, either relative to the incremental backup or absolute
   /// @param timestamp the base's timestamp; the incremental backup contains the later writes
   public record Base(String id, String location, long timestamp) {}
+
+  /// The only database whose rows a backup has. Releases that do not know this field refuse the
+  /// backup.
+  ///
+  /// @param name as in SQL
+  /// @param storageIds those of its keys, ascending
+  public record Database(String name, List<Integer> storageIds) {
+    public Database {
+      storageIds = List.copyOf(storageIds);
+    }
+  }
 
   public Manifest {
     if (format != FORMAT) {
@@ -46,6 +61,17 @@ public record Manifest(
       throw new IllegalArgumentException("malformed timestamps");
     }
     files = List.copyOf(files);
+  }
+
+  /// Returns a copy with a completion time and files.
+  public Manifest finished(String time, List<DataFile> written) {
+    return new Manifest(
+        format, id, clusterId, time, timestamp, base, start, end, shards, written, database);
+  }
+
+  /// Returns whether the backup has only one database or one prefix.
+  public boolean partial() {
+    return !new KeyRange(start, end).isAll();
   }
 
   /// Returns the timestamp after which this backup contains all writes; 0 for a full backup.

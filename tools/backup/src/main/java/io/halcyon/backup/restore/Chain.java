@@ -2,31 +2,18 @@ package io.halcyon.backup.restore;
 
 import io.halcyon.backup.BackupException;
 import io.halcyon.backup.format.BackupDirectory;
-import io.halcyon.backup.format.DataFile;
 import io.halcyon.backup.format.Manifest;
 import io.halcyon.core.hlc.HlcTimestamp;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /// A full backup and the incremental backups based on it, oldest first.
 public record Chain(List<Link> links) {
   private static final int LINKS_MAX = 10_000;
 
   /// One backup of the chain.
-  public record Link(BackupDirectory directory, Manifest manifest) {
-    /// Returns the needed files grouped by shard, each group in key order.
-    List<List<DataFile>> byShard(Predicate<DataFile> needed) {
-      Map<Integer, List<DataFile>> shards = new TreeMap<>();
-      manifest.files().stream()
-          .filter(needed)
-          .forEach(file -> shards.computeIfAbsent(file.shard(), _ -> new ArrayList<>()).add(file));
-      return List.copyOf(shards.values());
-    }
-  }
+  public record Link(BackupDirectory directory, Manifest manifest) {}
 
   public Chain {
     links = List.copyOf(links);

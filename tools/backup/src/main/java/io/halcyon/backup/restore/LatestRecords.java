@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Keeps the last record of each key in memory. Not thread-safe.
-final class LatestRecords {
+public final class LatestRecords {
   private static final int ENTRY_BYTES = 80;
 
   private final Map<byte[], byte[]> records = new TreeMap<>(Arrays::compareUnsigned);
   private long bytes;
 
-  void put(RecordReader record) {
+  public void put(RecordReader record) {
     RecordWriter copy =
         new RecordWriter(RecordWriter.HEADER_BYTES + record.keyLength() + record.valueLength());
     copy.copy(record);
@@ -27,7 +27,7 @@ final class LatestRecords {
   }
 
   /// Passes the records to the visitor in key order, then discards them.
-  void drain(RecordVisitor visitor) throws InterruptedException {
+  public void drain(RecordVisitor visitor) throws InterruptedException {
     for (byte[] stored : records.values()) {
       RecordReader record = new RecordReader(stored);
       var _ = record.next();

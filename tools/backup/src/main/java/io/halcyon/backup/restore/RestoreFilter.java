@@ -8,23 +8,18 @@ import io.halcyon.core.backup.RecordWriter;
 import io.halcyon.core.key.StoredKey;
 import java.nio.ByteBuffer;
 import java.util.Collections;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /// Selects the records of a backup that are restored, and maps their storage ids. Immutable;
 /// thread-safe.
-final class RestoreFilter {
-  private final KeyRange pairs;
-  private final LeasedKeys leased;
-  private final NavigableMap<Integer, Integer> storageIds;
-
-  /// @param pairs the range of the key-value pairs
-  /// @param storageIds maps old storage ids to new ones; SQL records with other ids are skipped
-  RestoreFilter(KeyRange pairs, LeasedKeys leased, Map<Integer, Integer> storageIds) {
-    this.pairs = pairs;
-    this.leased = leased;
-    this.storageIds = Collections.unmodifiableNavigableMap(new TreeMap<>(storageIds));
+///
+/// @param pairs the range of the key-value pairs
+/// @param storageIds maps old storage ids to new ones; SQL records with other ids are skipped
+public record RestoreFilter(
+    KeyRange pairs, LeasedKeys leased, NavigableMap<Integer, Integer> storageIds) {
+  public RestoreFilter {
+    storageIds = Collections.unmodifiableNavigableMap(new TreeMap<>(storageIds));
   }
 
   /// Returns whether a file may contain selected records.

@@ -1,5 +1,6 @@
 package io.halcyon.backup.restore;
 
+import io.halcyon.backup.BackupException;
 import io.halcyon.backup.CatalogKeys;
 import io.halcyon.backup.KeyRange;
 import io.halcyon.backup.LeasedKeys;
@@ -9,6 +10,7 @@ import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.DataFile;
 import io.halcyon.backup.format.RecordFileReader;
 import io.halcyon.backup.format.Segment;
+import io.halcyon.backup.parts.Execution;
 import io.halcyon.core.backup.RecordReader;
 import io.halcyon.core.backup.RecordWriter;
 import java.io.IOException;
@@ -29,7 +31,7 @@ public final class RestorePoint {
 
   /// @param from a continuous backup, or the newest backup of a chain
   /// @param at packed timestamp; 0 for the latest
-  /// @throws io.halcyon.backup.BackupException if that moment cannot be restored
+  /// @throws BackupException if that moment cannot be restored
   public static RestorePoint of(BackupDirectory from, long at) throws IOException {
     Archive archive = new Archive(from);
     if (archive.exists()) {
@@ -55,6 +57,34 @@ public final class RestorePoint {
         archive.log(),
         segments,
         at);
+  }
+
+  /// A restore point in the form that a job stores, so that later backups do not change it.
+  ///
+  /// @param backup the location of the chain's newest backup
+  /// @param id that backup's
+  record Stored(String backup, String id, String log, List<Segment> segments, long at) {
+    RestorePoint open(BackupDirectory root) throws IOException {
+      Chain chain = Chain.of(root.at(backup));
+      if (!chain.newest().id().equals(id)) {
+        throw new BackupException(
+            root.at(backup).store().place() + " was replaced during the restore");
+      }
+      return new RestorePoint(chain, root.at(log), segments, at);
+    }
+  }
+
+  Stored stored(Execution<?> execution) {
+    return new Stored(
+        execution.locate(chain.links().getLast().directory()),
+        chain.newest().id(),
+        execution.locate(log.log()),
+        log.segments(),
+        log.to());
+  }
+
+  LogReplay log() {
+    return log;
   }
 
   public long timestamp() {
@@ -83,18 +113,22 @@ public final class RestorePoint {
     for (Chain.Link link : chain.links()) {
       for (DataFile file : link.manifest().files()) {
         if (range.meets(file.firstKey(), file.lastKey())) {
-          read(link, file, inRange);
+          read(link, file, range, inRange);
         }
       }
     }
     log.forEach(inRange);
   }
 
-  private static void read(Chain.Link link, DataFile file, RecordVisitor visitor)
+  /// Stops at the end of the range, so only the checksums of the blocks may have been verified.
+  private static void read(Chain.Link link, DataFile file, KeyRange range, RecordVisitor visitor)
       throws IOException, InterruptedException {
     try (RecordFileReader reader = RecordFileReader.open(link.directory(), file)) {
       for (byte[] block = reader.block(); block.length > 0; block = reader.block()) {
         for (RecordReader record = new RecordReader(block); record.next(); ) {
+          if (range.precedes(record)) {
+            return;
+          }
           visitor.visit(record);
         }
       }

@@ -1,22 +1,30 @@
 package io.halcyon.backup.restore;
 
 import io.halcyon.backup.BackupException;
+import io.halcyon.backup.CatalogKeys;
 import io.halcyon.backup.KeyRange;
 import io.halcyon.backup.LeasedKeys;
-import io.halcyon.backup.Watcher;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.DataFile;
-import io.halcyon.backup.rpc.BackupConnection;
-import io.halcyon.core.backup.RecordReader;
+import io.halcyon.backup.format.Manifest;
+import io.halcyon.backup.parts.Execution;
+import io.halcyon.backup.parts.TokenExports;
+import io.halcyon.backup.rpc.Loads;
+import io.halcyon.proto.v1.BeginExportRequest;
+import io.halcyon.raftstorage.engine.rocks.Database;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Gatherers;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Restores a backup and its chain of bases into a cluster.
 ///
 /// Nothing is written before every required file has been read and verified. Then the backups are
-/// loaded oldest first, each in key order, followed by the log. Tables are written under invisible
+/// loaded oldest first, each in parts, followed by the log. Tables are written under invisible
 /// storage ids and are published atomically at the end. Key-value pairs become visible as they are
 /// written; an interrupted restore of them must be repeated with `overwrite`.
 ///
@@ -38,108 +46,146 @@ public final class RestoreRun {
   /// @param notes sentences about what was skipped
   public record Result(long timestamp, long written, List<String> notes) {}
 
-  /// Each shard's files take some megabytes of memory while they are read.
-  private static final int SHARDS_MERGED_MAX = 16;
+  /// The catalog and the leases, which are read before the files are verified.
+  private static final KeyRange DESCRIPTIONS =
+      new KeyRange(CatalogKeys.RANGE.start(), LeasedKeys.RANGE.end());
 
-  private static final int PROGRESS_INTERVAL_RECORDS = 100_000;
+  private static final String LEASED = "leased keys";
 
-  /// How many bytes of the log's changes are sorted at a time, and reduced to the last change of
-  /// each key.
-  private static final long CHANGE_BYTES_MAX =
-      Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 8);
-
-  private final BackupConnection connection;
+  private final Execution<Loads> execution;
   private final Request request;
-  private final Watcher watcher;
-  private long read;
-  private long written;
 
-  public RestoreRun(BackupConnection connection, Request request, Watcher watcher) {
-    this.connection = connection;
+  public RestoreRun(Execution<Loads> execution, Request request) {
+    this.execution = execution;
     this.request = request;
-    this.watcher = watcher;
   }
 
-  /// Runs the restore.
+  /// Returns the storage ids under which an execution loads tables.
+  public static Collection<Integer> shadowIds(Execution<?> execution) {
+    return Tables.allocatedBy(execution);
+  }
+
+  /// Runs the restore, or continues the one that the execution has begun.
   ///
   /// @throws BackupException if the backup is damaged, or the cluster is not empty; nothing was
   ///   written
   /// @throws io.halcyon.core.failure.HalcyonException if the cluster failed, or cannot accept the
   ///   tables; key-value pairs may have been written, but no table
   public Result run() throws IOException, InterruptedException {
+    return run(_ -> {});
+  }
+
+  /// @param publishing gets the result just before the tables appear
+  public Result run(Consumer<Result> publishing) throws IOException, InterruptedException {
+    RestorePoint point =
+        execution.once("restore", RestorePoint.Stored.class, this::choose).open(execution.root());
+    Manifest newest = point.chain().newest();
+    KeyRange pairs = pairs(newest);
+    LeasedKeys leased =
+        pairs.isEmpty()
+            ? LeasedKeys.NONE
+            : execution.once(LEASED, LeasedKeys.class, point::leasedKeys);
+    if (!range(newest).hasSql()) {
+      load(point, new RestoreFilter(pairs, leased, new TreeMap<>()));
+      return new Result(point.timestamp(), execution.records(), List.of());
+    }
+    Selection selection = selection(newest);
+    String source = selection.isAll() ? newest.clusterId() : "";
+    try (Tables tables = new Tables(execution, point.catalog(), selection, source)) {
+      requireRows(newest.database(), selection, tables.numbers().keySet());
+      load(point, new RestoreFilter(pairs, leased, new TreeMap<>(tables.numbers())));
+      List<String> notes = new ArrayList<>(tables.notes());
+      if (!selection.equals(request.selection())) {
+        notes.add("the backup has only the database " + selection.database());
+      }
+      Result result = new Result(point.timestamp(), execution.records(), notes);
+      publishing.accept(result);
+      tables.finish();
+      return result;
+    }
+  }
+
+  private RestorePoint.Stored choose() throws IOException, InterruptedException {
     RestorePoint point = RestorePoint.of(request.from(), request.at());
-    Chain chain = point.chain();
-    KeyRange held = new KeyRange(chain.newest().start(), chain.newest().end());
+    Manifest newest = point.chain().newest();
+    KeyRange held = new KeyRange(newest.start(), newest.end());
     boolean chosen = !request.selection().isAll();
     if (chosen ? !held.hasSql() : !request.range().isAll() && !held.covers(request.range())) {
       throw new BackupException("the backup does not have all keys that are to be restored");
     }
-    // A backup of a prefix leaves the rest of the cluster alone.
-    KeyRange range = request.range().isAll() ? held : request.range();
-    KeyRange pairs = chosen ? KeyRange.NONE : range.pairs();
+    if (execution.isResumable()) {
+      requireWithinRoot(point.chain());
+    }
     if (!request.overwrite()) {
-      new TargetCheck(connection).requireNone(pairs);
+      TargetCheck.requireNone(execution.cluster(), pairs(newest));
     }
-    if (!range.hasSql()) {
-      load(point, new RestoreFilter(pairs, point.leasedKeys(), Map.of()));
-      return new Result(point.timestamp(), written, List.of());
+    return point.stored(execution);
+  }
+
+  /// A manifest must not lead a job out of its destination.
+  private void requireWithinRoot(Chain chain) {
+    for (Chain.Link link : chain.links()) {
+      if (execution.locate(link.directory()).matches("(\\.\\.(/|$)|/|s3://).*")) {
+        throw new BackupException(
+            "the base backup %s is outside the destination".formatted(link.directory().store().place()));
+      }
     }
-    LeasedKeys leased = pairs.isEmpty() ? LeasedKeys.NONE : point.leasedKeys();
-    String source = chosen ? "" : chain.newest().clusterId();
-    try (Tables tables = new Tables(connection, point.catalog(), request.selection(), source)) {
-      load(point, new RestoreFilter(pairs, leased, tables.numbers()));
-      tables.finish();
-      return new Result(point.timestamp(), written, tables.notes());
+  }
+
+  /// A backup of a prefix leaves the rest of the cluster alone.
+  private KeyRange range(Manifest newest) {
+    return request.range().isAll() ? new KeyRange(newest.start(), newest.end()) : request.range();
+  }
+
+  private KeyRange pairs(Manifest newest) {
+    return request.selection().isAll() && newest.database() == null
+        ? range(newest).pairs()
+        : KeyRange.NONE;
+  }
+
+  /// A backup of one database restores that database. A trial needs its roles too, and therefore
+  /// restores the whole catalog.
+  private Selection selection(Manifest newest) {
+    Manifest.Database database = newest.database();
+    return database != null && request.selection().equals(Selection.ALL)
+        ? new Selection(List.of(), database.name(), "")
+        : request.selection();
+  }
+
+  private static void requireRows(
+      Manifest.@Nullable Database held, Selection selection, Set<Integer> storageIds) {
+    if (held != null && !selection.isAll() && !Set.copyOf(held.storageIds()).containsAll(storageIds)) {
+      throw new BackupException("the backup has only the database " + held.name());
     }
   }
 
   /// @param point a restore point whose log has been verified
   private void load(RestorePoint point, RestoreFilter filter)
       throws IOException, InterruptedException {
-    Chain chain = point.chain();
-    var _ = new Verification(chain, filter::mayMatch, watcher).run();
-    double all = Math.max(1, chain.records());
+    List<Chain.Link> links = point.chain().links();
+    VerifyTask.verify(
+        execution,
+        point.chain(),
+        file -> filter.mayMatch(file) || DESCRIPTIONS.meets(file.firstKey(), file.lastKey()));
+    boolean replays = !point.log().segments().isEmpty();
     // A later backup's record for a key replaces an earlier backup's.
-    for (Chain.Link link : chain.links()) {
-      List<List<DataFile>> shards = link.byShard(filter::mayMatch);
-      for (var some : shards.stream().gather(Gatherers.windowFixed(SHARDS_MERGED_MAX)).toList()) {
-        load(link, some, filter, all);
+    for (Chain.Link link : links) {
+      boolean full = link.manifest().base() == null;
+      SelectedFiles selected = SelectedFiles.of(execution, link, filter::mayMatch);
+      List<DataFile> files = selected.in(link.manifest());
+      execution.run(
+          new LoadTask(selected, full, filter),
+          SelectedFiles.slices(files, execution),
+          files.stream().mapToLong(DataFile::records).sum());
+      if (full && execution.isResumable()) {
+        // A former owner's batch takes no locks, and must not be applied after a newer value.
+        Loads cluster = execution.cluster();
+        new TokenExports(cluster)
+            .awaitResolved(cluster.begin(BeginExportRequest.getDefaultInstance()));
       }
     }
-    LatestRecords changes = new LatestRecords();
-    point.forEachChange(record -> {
-      if (filter.contains(record)) {
-        changes.put(record);
-      }
-      if (changes.bytes() >= CHANGE_BYTES_MAX) {
-        load(changes, filter);
-      }
-      if (++read % PROGRESS_INTERVAL_RECORDS == 0) {
-        watcher.at(read, -1);
-      }
-    });
-    load(changes, filter);
-  }
-
-  /// Returns when all changes are committed, because the next ones may have the same keys.
-  private void load(LatestRecords changes, RestoreFilter filter) throws InterruptedException {
-    try (BatchLoader loader = new BatchLoader(connection, false)) {
-      changes.drain(record -> loader.add(record, filter));
-      written += loader.finish();
-    }
-  }
-
-  private void load(Chain.Link link, List<List<DataFile>> shards, RestoreFilter filter, double all)
-      throws IOException, InterruptedException {
-    try (MergedRecords records = new MergedRecords(link.directory(), shards);
-        BatchLoader loader = new BatchLoader(connection, link.manifest().base() == null)) {
-      for (RecordReader record = records.next(); record != null; record = records.next()) {
-        read++;
-        if (loader.add(record, filter) || read % PROGRESS_INTERVAL_RECORDS == 0) {
-          watcher.at(read, read / all);
-        }
-      }
-      written += loader.finish();
+    if (replays) {
+      ReplayTask.replay(execution, point.log(), filter);
     }
   }
 }

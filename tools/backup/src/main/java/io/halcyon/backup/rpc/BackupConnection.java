@@ -3,11 +3,8 @@ package io.halcyon.backup.rpc;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.AbstractStub;
-import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.hlc.PhysicalClock;
-import io.halcyon.core.hlc.SystemClock;
-import io.halcyon.core.load.Backoff;
+import io.halcyon.proto.v1.AdminGrpc;
 import io.halcyon.proto.v1.BackupGrpc;
 import io.halcyon.proto.v1.BeginExportRequest;
 import io.halcyon.proto.v1.BeginExportResponse;
@@ -16,38 +13,38 @@ import io.halcyon.proto.v1.BeginTablesResponse;
 import io.halcyon.proto.v1.ExportRequest;
 import io.halcyon.proto.v1.ExportResponse;
 import io.halcyon.proto.v1.FinishTablesRequest;
-import io.halcyon.proto.v1.FinishTablesResponse;
+import io.halcyon.proto.v1.GetBackupJobRequest;
+import io.halcyon.proto.v1.GetBackupJobResponse;
+import io.halcyon.proto.v1.GetClusterRequest;
 import io.halcyon.proto.v1.HistoryGrpc;
 import io.halcyon.proto.v1.KeepTablesRequest;
-import io.halcyon.proto.v1.KeepTablesResponse;
-import io.halcyon.proto.v1.LoadRequest;
-import io.halcyon.proto.v1.LoadResponse;
 import io.halcyon.proto.v1.ProtectHistoryRequest;
 import io.halcyon.proto.v1.RecordBackupRequest;
+import io.halcyon.proto.v1.RingRecord;
+import io.halcyon.proto.v1.StartBackupJobRequest;
 import io.halcyon.rpc.Channels;
 import io.halcyon.rpc.Endpoints;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.Failures;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import org.snakeyaml.engine.v2.api.Load;
 
 /// Calls the Backup service of several routers in round-robin order. All calls are idempotent, so
 /// transient failures are retried on the next router until the retry timeout expires.
 ///
 /// Every method blocks and may throw {@link HalcyonException}. Thread-safe.
-public final class BackupConnection implements Exports, BackupRegistry, AutoCloseable {
+public final class BackupConnection implements Loads, BackupRegistry, AutoCloseable {
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(2);
-  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2));
+  
 
   private final EventLoops loops;
   private final List<ManagedChannel> channels;
   private final Duration timeout;
-  private final PhysicalClock clock = SystemClock.INSTANCE;
+  
   private final AtomicInteger next = new AtomicInteger();
 
   /// @param timeout how long a call is retried before it fails
@@ -61,7 +58,16 @@ public final class BackupConnection implements Exports, BackupRegistry, AutoClos
 
   @Override
   public BeginExportResponse begin(BeginExportRequest request) {
-    return call(stub -> stub.beginExport(request));
+    BeginExportResponse plan = call(stub -> stub.beginExport(request));
+    if (plan.hasRing()) {
+      return plan;
+    }
+    // A router of the previous release has the ring only in the cluster state.
+    RingRecord ring =
+        call(AdminGrpc::newBlockingStub, stub -> stub.getCluster(GetClusterRequest.getDefaultInstance()))
+            .getState()
+            .getRing();
+    return plan.toBuilder().setEpoch(ring.getEpoch()).setRing(ring).build();
   }
 
   @Override
@@ -69,41 +75,47 @@ public final class BackupConnection implements Exports, BackupRegistry, AutoClos
     return call(stub -> stub.export(request));
   }
 
-  public LoadResponse load(LoadRequest request) {
-    return call(stub -> stub.load(request));
+  @Override
+  public Load load(boolean first) {
+    return new BatchLoader(request -> call(stub -> stub.load(request)), first);
   }
 
+  @Override
   public BeginTablesResponse beginTables(BeginTablesRequest request) {
     return call(stub -> stub.beginTables(request));
   }
 
-  public KeepTablesResponse keepTables(KeepTablesRequest request) {
-    return call(stub -> stub.keepTables(request));
+  @Override
+  public void keepTables(KeepTablesRequest request) {
+    var _ = call(stub -> stub.keepTables(request));
   }
 
-  public FinishTablesResponse finishTables(FinishTablesRequest request) {
-    return call(stub -> stub.finishTables(request));
+  @Override
+  public void finishTables(FinishTablesRequest request) {
+    var _ = call(stub -> stub.finishTables(request));
+  }
+
+  /// Returns the job's id.
+  public int startJob(StartBackupJobRequest request) {
+    return call(stub -> stub.startBackupJob(request)).getJob();
+  }
+
+  public GetBackupJobResponse job(int id) {
+    return call(stub -> stub.getBackupJob(GetBackupJobRequest.newBuilder().setJob(id).build()));
   }
 
   @Override
   public void protect(String schedule, long timestamp) {
     var request =
         ProtectHistoryRequest.newBuilder()
-            .setName("backup " + schedule)
+            .setName(BackupRegistry.protectionOf(schedule))
             .setTimestamp(timestamp)
             .build();
     var _ = call(HistoryGrpc::newBlockingStub, stub -> stub.protectHistory(request));
   }
 
   @Override
-  public void record(String place, long oldest, long newest, boolean continuous) {
-    var request =
-        RecordBackupRequest.newBuilder()
-            .setPlace(place)
-            .setOldestTimestamp(oldest)
-            .setTimestamp(newest)
-            .setContinuous(continuous)
-            .build();
+  public void record(RecordBackupRequest request) {
     var _ = call(HistoryGrpc::newBlockingStub, stub -> stub.recordBackup(request));
   }
 
@@ -113,68 +125,20 @@ public final class BackupConnection implements Exports, BackupRegistry, AutoClos
 
   private <S extends AbstractStub<S>, T> T call(
       Function<ManagedChannel, S> service, Function<S, T> call) {
-    // The retry deadline starts at the first failure, so that a hung router does not use it up.
-    Long end = null;
-    for (int retry = 0; ; retry++) {
-      ManagedChannel channel = channels.get(Math.floorMod(next.getAndIncrement(), channels.size()));
-      try {
-        return call.apply(
-            service
-                .apply(channel)
-                .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
-      } catch (StatusRuntimeException e) {
-        Failure failure = Failures.fromException(e);
-        if (end == null) {
-          end = clock.monotonicNanos() + timeout.toNanos();
-        }
-        if (!repeatable(failure) || clock.monotonicNanos() - end > 0) {
-          throw new HalcyonException(failure, e);
-        }
-        pause(
-            failure instanceof Failure.Overloaded shed ? shed.retryAfter() : BACKOFF.delay(retry));
-      }
-    }
-  }
-
-  private static boolean repeatable(Failure failure) {
-    return switch (failure) {
-      case Failure.NotLeader _,
-          Failure.NotOwner _,
-          Failure.Unavailable _,
-          Failure.Blocked _,
-          Failure.Overloaded _,
-          Failure.DeadlineExceeded _,
-          Failure.Ambiguous _,
-          Failure.RetryWindowPassed _,
-          Failure.Conflicted _,
-          Failure.MustRestart _ ->
-          true;
-      case Failure.Invalid _,
-          Failure.Denied _,
-          Failure.Unsupported _,
-          Failure.WrongValue _,
-          Failure.OutOfRange _,
-          Failure.ClockSkew _,
-          Failure.Corrupted _,
-          Failure.Internal _,
-          Failure.LockNotAvailable _,
-          Failure.TxnEnded _,
-          Failure.TxnTooLarge _ ->
-          false;
-    };
-  }
-
-  private static void pause(Duration time) {
-    try {
-      new CompletableFuture<Void>()
-          .completeOnTimeout(null, time.toMillis(), TimeUnit.MILLISECONDS)
-          .get();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new HalcyonException(new Failure.Unavailable("interrupted"), e);
-    } catch (ExecutionException e) {
-      throw new IllegalStateException(e);
-    }
+    return Retries.call(
+        timeout,
+        () -> {
+          ManagedChannel channel =
+              channels.get(Math.floorMod(next.getAndIncrement(), channels.size()));
+          try {
+            return call.apply(
+                service
+                    .apply(channel)
+                    .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+          } catch (StatusRuntimeException e) {
+            throw new HalcyonException(Failures.fromException(e), e);
+          }
+        });
   }
 
   @Override

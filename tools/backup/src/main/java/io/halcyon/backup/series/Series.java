@@ -34,7 +34,7 @@ public final class Series {
   ///
   /// @param rotated whether rotation created it
   public record Member(BackupDirectory directory, Manifest manifest, boolean rotated) {
-    private Instant time() {
+    public Instant time() {
       return Instant.ofEpochMilli(HlcTimestamp.millisOf(manifest.timestamp()));
     }
 

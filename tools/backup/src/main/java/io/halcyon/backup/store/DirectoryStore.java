@@ -2,6 +2,8 @@ package io.halcyon.backup.store;
 
 import io.halcyon.core.file.DurableFiles;
 import io.halcyon.core.file.StrictFiles;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.runtime.Randomness;
 import java.io.FileOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -25,6 +27,10 @@ import org.jspecify.annotations.Nullable;
 /// then renamed.
 final class DirectoryStore implements Store {
   private static final String DRAFT = ".tmp";
+
+  /// Begins the names of the files by which routers recognize a destination's root. They belong to
+  /// no backup.
+  private static final String DESTINATION_MARKER = ".halcyon-destination";
 
   private final Path directory;
   private final Stores stores;
@@ -65,8 +71,10 @@ final class DirectoryStore implements Store {
           @Override
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
               throws IOException {
-            sizes.put(
-                root.relativize(file).toString(),
+            if (isMarker(file)) {
+ return FileVisitResult.CONTINUE;
+ }
+ sizes.put(root.relativize(file).toString(),
                 attributes.isSymbolicLink() ? StrictFiles.sizeOrZero(file) : attributes.size());
             return FileVisitResult.CONTINUE;
           }
@@ -102,7 +110,9 @@ final class DirectoryStore implements Store {
     Path file = directory.resolve(name);
     Path folder = parent(file);
     DurableFiles.createDirectories(folder);
-    Path draft = folder.resolve(file.getFileName() + DRAFT);
+    // Two writers that replace a file must not truncate each other's draft.
+    String writer = exclusive ? "" : ".%016x".formatted(Randomness.identity());
+    Path draft = folder.resolve(file.getFileName() + writer + DRAFT);
     if (exclusive) {
       // The draft excludes other writers until it has become the file. A hard link could do that in
       // one step, but not every file system has them.
@@ -173,12 +183,24 @@ final class DirectoryStore implements Store {
 
   @Override
   public boolean isEmpty() throws IOException {
-    return StrictFiles.list(directory).isEmpty();
+    return StrictFiles.list(directory).stream().allMatch(DirectoryStore::isMarker);
+  }
+
+  private static boolean isMarker(Path file) {
+    return String.valueOf(file.getFileName()).startsWith(DESTINATION_MARKER);
   }
 
   @Override
   public void remove(String name) throws IOException {
     Files.deleteIfExists(directory.resolve(name));
+  }
+
+  @Override
+  public void removeEmptyFolder(String name) throws IOException {
+    Path folder = directory.resolve(name);
+    if (StrictFiles.list(folder).isEmpty() && !Files.isSymbolicLink(folder)) {
+      Files.deleteIfExists(folder);
+    }
   }
 
   @Override
@@ -197,8 +219,10 @@ final class DirectoryStore implements Store {
           @Override
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
               throws IOException {
-            Files.delete(file);
-            return FileVisitResult.CONTINUE;
+            if (!isMarker(file)) {
+ Files.delete(file);
+ }
+ return FileVisitResult.CONTINUE;
           }
 
           @Override
@@ -207,8 +231,10 @@ final class DirectoryStore implements Store {
             if (failed != null) {
               throw failed;
             }
-            Files.delete(folder);
-            return FileVisitResult.CONTINUE;
+            if (!Lists.any(StrictFiles.list(folder), DirectoryStore::isMarker)) {
+ Files.delete(folder);
+ }
+ return FileVisitResult.CONTINUE;
           }
         });
   }

@@ -69,6 +69,9 @@ public interface Store {
   /// Deletes a file if it exists.
   void remove(String name) throws IOException;
 
+  /// Deletes a folder if it is empty. An object store has no folders.
+  default void removeEmptyFolder(String name) throws IOException {}
+
   /// Deletes everything in this location. The named file is deleted first, so that the remainder of
   /// an interrupted deletion is recognizably incomplete.
   void delete(String first) throws IOException;

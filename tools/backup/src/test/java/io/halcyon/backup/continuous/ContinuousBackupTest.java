@@ -13,8 +13,11 @@ import io.halcyon.backup.format.BackupKey;
 import io.halcyon.backup.format.Manifest;
 import io.halcyon.backup.format.Segment;
 import io.halcyon.backup.format.SegmentWriter;
+import io.halcyon.backup.parts.Execution;
+import io.halcyon.backup.parts.LocalExecution;
 import io.halcyon.backup.restore.Comparison;
 import io.halcyon.backup.restore.RestorePoint;
+import io.halcyon.backup.rpc.Exports;
 import io.halcyon.backup.store.Store;
 import io.halcyon.backup.store.Stores;
 import io.halcyon.core.testing.SeededTest;
@@ -44,7 +47,7 @@ class ContinuousBackupTest implements ContinuousBackup.Listener {
   private final List<Segment> segments = new ArrayList<>();
   private final List<Manifest> fulls = new CopyOnWriteArrayList<>();
   private final List<String> gaps = new ArrayList<>();
-  private ContinuousBackup.Retention retention = new ContinuousBackup.Retention(DAY, DAY);
+  private ContinuousBackup.Settings retention = new ContinuousBackup.Settings(DAY,DAY, DAY);
   private @Nullable BackupKey key;
   @TempDir Path directory;
 
@@ -67,9 +70,13 @@ class ContinuousBackupTest implements ContinuousBackup.Listener {
     return new Archive(new BackupDirectory(new Stores().at(directory.toString()), key));
   }
 
+  private Execution<Exports> execution(ModelCluster cluster) {
+ return new LocalExecution<>(cluster, archive().place(), (_, _) -> {});
+ }
+
   /// Runs a process for some rounds, with 20 writes before each.
   private void run(ModelCluster cluster, int rounds) throws Exception {
-    try (var backup = new ContinuousBackup(cluster, cluster, archive(), retention, this)) {
+    try (var backup = new ContinuousBackup(execution(cluster), cluster, archive(), retention, this)) {
       backup.open();
       for (int round = 0; round < rounds; round++) {
         cluster.write(20);
@@ -106,7 +113,7 @@ class ContinuousBackupTest implements ContinuousBackup.Listener {
     ModelCluster cluster = new ModelCluster(random);
     cluster.ringMoves = true;
     run(cluster, 3);
-    try (var backup = new ContinuousBackup(cluster, cluster, archive(), retention, this)) {
+    try (var backup = new ContinuousBackup(execution(cluster), cluster, archive(), retention, this)) {
       backup.open();
       cluster.write(20);
       Files.writeString(
@@ -126,7 +133,7 @@ class ContinuousBackupTest implements ContinuousBackup.Listener {
   @SeededTest(runs = 1)
   void retentionKeepsExactlyWhatItsMomentsNeed(RandomGenerator random) throws Exception {
     ModelCluster cluster = new ModelCluster(random);
-    retention = new ContinuousBackup.Retention(Duration.ofSeconds(40), Duration.ofSeconds(50));
+    retention = new ContinuousBackup.Settings(DAY,Duration.ofSeconds(40), Duration.ofSeconds(50));
     run(cluster, 9);
 
     long oldest = cluster.now - 80 * SECOND;
@@ -196,7 +203,7 @@ class ContinuousBackupTest implements ContinuousBackup.Listener {
     run(cluster, 2);
     BackupDirectory other = archive().place().at("other");
     var _ =
-        new BackupRun(cluster, new BackupRun.Request(other, 0, null, KeyRange.ALL), (_, _) -> {})
+        new BackupRun(execution(cluster), new BackupRun.Request(other, 0, null, KeyRange.ALL, ""))
             .run();
     RestorePoint reference = RestorePoint.of(other, 0);
     RestorePoint point = RestorePoint.of(archive().place(), 0);
@@ -238,7 +245,7 @@ class ContinuousBackupTest implements ContinuousBackup.Listener {
     Files.createSymbolicLink(manifest, manifest.getFileName());
 
     assertThatThrownBy(() -> run(cluster, 1)).isInstanceOf(IOException.class);
-    assertThatThrownBy(archive()::deleteUnfinished).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> archive().deleteUnfinished(Long.MAX_VALUE)).isInstanceOf(IOException.class);
 
     Files.move(aside, manifest, StandardCopyOption.REPLACE_EXISTING);
     assertRestores(cluster, fulls.getFirst().timestamp(), cluster.now);
@@ -253,7 +260,7 @@ class ContinuousBackupTest implements ContinuousBackup.Listener {
   void aDamagedFullBackupIsNeitherOfferedNorUsedNorTrustedByTheExpiry(RandomGenerator random)
       throws Exception {
     ModelCluster cluster = new ModelCluster(random);
-    retention = new ContinuousBackup.Retention(Duration.ofSeconds(40), DAY);
+    retention = new ContinuousBackup.Settings(DAY,Duration.ofSeconds(40), DAY);
     run(cluster, 4);
     truncateAFileOf(fulls.getLast());
 

@@ -9,20 +9,26 @@ import io.halcyon.core.backup.RecordWriter;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.proto.v1.BeginExportRequest;
 import io.halcyon.proto.v1.BeginExportResponse;
 import io.halcyon.proto.v1.ExportRequest;
 import io.halcyon.proto.v1.ExportResponse;
+import io.halcyon.proto.v1.RecordBackupRequest;
+import io.halcyon.proto.v1.RingRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 
 /// All versions of some key-value pairs, exported in small pages under a ring that keeps changing.
 final class ModelCluster implements Exports, BackupRegistry {
   static final long SECOND = HlcTimestamp.packMillis(1_000);
+
+  private static final List<Long> VNODES = LongStream.range(0, 8).mapToObj(each -> each << 61).toList();
 
   /// The empty value is a deletion.
   private final Map<String, NavigableMap<Long, String>> versions = new TreeMap<>();
@@ -65,7 +71,8 @@ final class ModelCluster implements Exports, BackupRegistry {
         .setAtTimestamp(request.getAtTimestamp() == 0 ? now : request.getAtTimestamp())
         .setClusterId(id)
         .setEpoch(epoch)
-        .addAllShards(List.of(0, 1, 2))
+        .addAllShards(List.of(1, 2, 3))
+.setRing(RingRecord.newBuilder().addAllTokens(VNODES).addAllShards(VNODES.stream().map(this::ownerOf).toList()))
         .build();
   }
 
@@ -90,12 +97,16 @@ final class ModelCluster implements Exports, BackupRegistry {
         .build();
   }
 
+  private int ownerOf(long token) {
+ return 1 + (int) (((token >>> 61) * (epoch % 2 + 1) + epoch) % 3);
+ }
+
   private void fill(ExportRequest request, RecordWriter records, ExportResponse.Builder page) {
     String start = request.getStart().toStringUtf8();
     long at = request.getAtTimestamp();
     for (var entry : versions.entrySet()) {
       String key = entry.getKey();
-      if (key.compareTo(start) < 0 || (key.hashCode() + epoch) % 3 != request.getShard()) {
+      if (key.compareTo(start) < 0 || ownerOf(StoredKey.token(key.getBytes(UTF_8))) != request.getShard()) {
         continue;
       }
       if (!request.getAllVersions()) {
@@ -129,7 +140,7 @@ final class ModelCluster implements Exports, BackupRegistry {
   }
 
   @Override
-  public void record(String place, long oldest, long newest, boolean continuous) {
-    recordedOldest = oldest;
+  public void record(RecordBackupRequest backup) {
+ recordedOldest = backup.getOldestTimestamp();
   }
 }

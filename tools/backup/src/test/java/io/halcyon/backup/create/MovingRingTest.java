@@ -5,31 +5,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.halcyon.backup.BackupException;
 import io.halcyon.backup.KeyRange;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.DataFile;
 import io.halcyon.backup.format.Manifest;
 import io.halcyon.backup.format.RecordFileReader;
+import io.halcyon.backup.parts.LocalExecution;
 import io.halcyon.backup.rpc.Exports;
 import io.halcyon.backup.store.Stores;
 import io.halcyon.core.backup.RecordReader;
 import io.halcyon.core.backup.RecordWriter;
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.TokenSet;
 import io.halcyon.core.testing.SeededTest;
 import io.halcyon.proto.v1.BeginExportRequest;
 import io.halcyon.proto.v1.BeginExportResponse;
 import io.halcyon.proto.v1.ExportRequest;
 import io.halcyon.proto.v1.ExportResponse;
+import io.halcyon.proto.v1.RingRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableSet;
-import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -42,12 +42,14 @@ class MovingRingTest {
   private static final int PAGE_RECORDS = 5;
   private static final int FILE_BYTES = 600;
   private static final long AT = 77;
+ private static final int VNODES = 16;
 
   /// A fake cluster that redistributes all keys to other shards after a fixed number of pages.
   private static final class Cluster implements Exports {
     private final RandomGenerator random;
     private final int pagesOfRing;
-    private final Map<Integer, TreeSet<String>> shards = new HashMap<>();
+    private final int[] owners = new int[VNODES];
+ 
     private long epoch;
     private int pages;
 
@@ -60,25 +62,30 @@ class MovingRingTest {
     private void move() {
       epoch++;
       pages = 0;
-      shards.clear();
       int first = random.nextInt(1, 4);
       int end = first + random.nextInt(1, 8);
-      // The last shard stays empty.
-      IntStream.rangeClosed(first, end).forEach(shard -> shards.put(shard, new TreeSet<>()));
-      KEYS.forEach(key -> own(random.nextInt(first, end)).add(key));
+      Arrays.setAll(owners, _ -> random.nextInt(first, end));
     }
 
-    private NavigableSet<String> own(int shard) {
-      return shards.getOrDefault(shard, new TreeSet<>());
+    /// Like a node of the previous release, it ignores the request's tokens unless the epoch is even.
+    private boolean serves(ExportRequest request, long token) {
+      return owners[(int) (token >>> 60)] == request.getShard()
+          && (epoch % 2 == 1
+              || request.getTokens().isEmpty()
+              || TokenSet.decode(request.getTokens().asReadOnlyByteBuffer()).contains(token));
     }
 
     @Override
     public synchronized BeginExportResponse begin(BeginExportRequest request) {
-      assertThat(request.getAtTimestamp()).isEqualTo(epoch == 1 ? 0 : AT);
+      assertThat(request.getAtTimestamp()).isIn(0L, AT);
+      RingRecord.Builder ring = RingRecord.newBuilder();
+      for (int vnode = 0; vnode < VNODES; vnode++) {
+        ring.addTokens((long) vnode << 60).addShards(owners[vnode]);
+      }
       return BeginExportResponse.newBuilder()
           .setAtTimestamp(AT)
           .setEpoch(epoch)
-          .addAllShards(shards.keySet())
+          .setRing(ring)
           .build();
     }
 
@@ -93,8 +100,11 @@ class MovingRingTest {
       String from = request.getStart().substring(1).toStringUtf8();
       ExportResponse.Builder page = ExportResponse.newBuilder();
       RecordWriter records = new RecordWriter(64);
-      for (String key : own(request.getShard()).tailSet(from)) {
+      for (String key : KEYS) {
         byte[] stored = StoredKey.kv(key.getBytes(UTF_8));
+        if (key.compareTo(from) < 0 || !serves(request, StoredKey.token(stored))) {
+          continue;
+        }
         if (records.count() == PAGE_RECORDS) {
           page.setResume(ByteString.copyFrom(stored));
           break;
@@ -114,8 +124,8 @@ class MovingRingTest {
   }
 
   private static Manifest backUp(Cluster cluster, BackupDirectory to) throws Exception {
-    BackupRun.Request all = new BackupRun.Request(to, 0, null, KeyRange.ALL);
-    return new BackupRun(cluster, all, (_, _) -> {}, FILE_BYTES).run();
+    BackupRun.Request all = new BackupRun.Request(to, 0, null, KeyRange.ALL, "");
+ return new BackupRun(new LocalExecution<>(cluster, to, (_, _) -> {}), all, FILE_BYTES).run();
   }
 
   @SeededTest(runs = 8)
@@ -126,12 +136,11 @@ class MovingRingTest {
 
     Manifest manifest = backUp(cluster, directory);
 
-    Map<Integer, List<String>> byShard = new HashMap<>();
+    List<String> keys = new ArrayList<>();
     for (DataFile file : manifest.files()) {
-      byShard.computeIfAbsent(file.shard(), _ -> new ArrayList<>()).addAll(values(directory, file));
+      keys.addAll(values(directory, file));
     }
-    assertThat(byShard.values()).allSatisfy(own -> assertThat(own).isSorted());
-    assertThat(byShard.values().stream().flatMap(List::stream).sorted()).isEqualTo(KEYS);
+    assertThat(keys.stream().sorted()).isEqualTo(KEYS);
     try (Stream<Path> there = Files.list(place.resolve("data"))) {
       assertThat(there.map(file -> String.valueOf(file.getFileName())))
           .containsExactlyInAnyOrderElementsOf(
@@ -144,7 +153,7 @@ class MovingRingTest {
     BackupDirectory directory = directory(place);
 
     assertThatThrownBy(() -> backUp(new Cluster(random, 0), directory))
-        .isInstanceOf(BackupException.class)
+        .isInstanceOf(HalcyonException.class)
         .hasMessageContaining("rebalance pause");
     assertThat(directory.isBackup()).isFalse();
   }

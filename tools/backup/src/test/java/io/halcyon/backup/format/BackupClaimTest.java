@@ -7,6 +7,7 @@ import io.halcyon.backup.BackupException;
 import io.halcyon.backup.store.PendingFile;
 import io.halcyon.backup.store.Store;
 import io.halcyon.backup.store.Stores;
+import io.halcyon.core.runtime.Randomness;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ class BackupClaimTest {
           place().begin();
           checked.await();
           try {
-            BackupClaim.take(place()).requireHeld();
+            BackupClaim.take(place(), Randomness.identity()).requireHeld();
             return true;
           } catch (BackupException e) {
             assertThat(e).hasMessageContaining("another backup");
@@ -52,9 +53,9 @@ class BackupClaimTest {
 
   @Test
   void aWriterNoticesThatItsLocationWasDeletedAndReused() throws IOException {
-    BackupClaim first = BackupClaim.take(place());
+    BackupClaim first = BackupClaim.take(place(), Randomness.identity());
     place().delete();
-    BackupClaim second = BackupClaim.take(place());
+    BackupClaim second = BackupClaim.take(place(), Randomness.identity());
 
     assertThatThrownBy(first::requireHeld).hasMessageContaining("was deleted");
     first.release();
@@ -67,7 +68,7 @@ class BackupClaimTest {
   void aWriterYieldsToOneThatTakesNoClaim() throws IOException {
     place().store().write("CONTINUOUS", new byte[1]);
 
-    assertThatThrownBy(() -> BackupClaim.take(place())).hasMessageContaining("another backup");
+    assertThatThrownBy(() -> BackupClaim.take(place(), Randomness.identity())).hasMessageContaining("another backup");
     assertThat(place().store().files()).containsExactly("CONTINUOUS");
   }
 

@@ -28,7 +28,7 @@ class RecordFilePropertyTest {
     BackupDirectory directory = new BackupDirectory(store(place), key(random, place));
     directory.begin();
     DataFile file = written(directory, random);
-    directory.finish(manifest(file));
+    directory.finish(directory.encode(manifest(file)));
 
     DataFile listed = directory.manifest().files().getFirst();
     assertThat(read(directory, listed)).isEqualTo(file.records());
@@ -97,7 +97,8 @@ class RecordFilePropertyTest {
         new byte[] {1},
         new byte[] {3},
         1,
-        List.of(file));
+        List.of(file),
+ null);
   }
 
   private static long read(BackupDirectory directory, DataFile file) throws IOException {
@@ -132,7 +133,7 @@ class RecordFilePropertyTest {
         key, 5, 0, "a secret that compresses".repeat(9).getBytes(StandardCharsets.US_ASCII));
     try (RecordFileWriter writer = directory.write("s1-00001.records", 1)) {
       writer.block(Arrays.copyOf(records.buffer(), records.size()));
-      directory.finish(manifest(writer.finish()));
+      directory.finish(directory.encode(manifest(writer.finish())));
     }
     String seen =
         Files.readString(

@@ -70,8 +70,7 @@ class SeriesTest {
           new Manifest.Base(
               manifest.id(), target.store().locate(base.store()), manifest.timestamp());
     }
-    target.finish(
-        new Manifest(
+    target.finish(target.encode(new Manifest(
             Manifest.FORMAT,
             id,
             "cluster",
@@ -81,7 +80,7 @@ class SeriesTest {
             new byte[] {1},
             new byte[] {3},
             1,
-            List.of()));
+ List.of(), null)));
   }
 
   private Path file(String name) throws IOException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.backup.format.BackupClaim;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.store.FaultyBucket.Response;
+import io.halcyon.core.runtime.Randomness;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -163,9 +164,9 @@ class BucketFaultsTest {
   @Test
   void aStoreThatIgnoresConditionsStillHasOneWriter() throws IOException {
     var place = new BackupDirectory(stores.at("s3://backups/claimed"), null);
-    BackupClaim first = BackupClaim.take(place);
-    assertThatThrownBy(() -> BackupClaim.take(place)).hasMessageContaining("another backup");
-    assertThatThrownBy(() -> BackupClaim.take(place)).hasMessageContaining("another backup");
+    BackupClaim first = BackupClaim.take(place, Randomness.identity());
+    assertThatThrownBy(() -> BackupClaim.take(place, Randomness.identity())).hasMessageContaining("another backup");
+    assertThatThrownBy(() -> BackupClaim.take(place, Randomness.identity())).hasMessageContaining("another backup");
     first.requireHeld();
   }
 

@@ -6,20 +6,26 @@ import io.halcyon.backup.continuous.Timeline;
 import io.halcyon.backup.create.BackupRun;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.Manifest;
+import io.halcyon.backup.operation.BackupSummary;
+import io.halcyon.backup.operation.Backups;
+import io.halcyon.backup.operation.JobResult;
+import io.halcyon.backup.parts.LocalExecution;
 import io.halcyon.backup.restore.Chain;
-import io.halcyon.backup.series.SeriesFolders;
+import io.halcyon.backup.rpc.BackupConnection;
 import io.halcyon.cli.output.OutputFormat;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Progress;
 import io.halcyon.cli.output.Row;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.proto.v1.StartBackupJobRequest;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -40,6 +46,7 @@ import picocli.CommandLine.Spec;
       "  halcyon backup create --to /backups/monday --schedule daily",
       "  halcyon backup create --to /backups/tuesday --incremental-from /backups/monday --schedule daily",
       "  halcyon backup create --to s3://backups/shop/monday --encrypt-key-file backup.key",
+      "  halcyon backup create --destination vault --to shop/monday --database shop",
       "  halcyon backup continuous --in /backups/shop",
       "  halcyon backup list /backups",
       "  halcyon backup verify /backups/tuesday",
@@ -80,6 +87,8 @@ public final class BackupCommand implements Runnable {
     @Mixin private final BackupOptions options = new BackupOptions();
     @Mixin private final PrefixOption prefix = new PrefixOption();
     @Mixin private final BackupLocationOptions locations = new BackupLocationOptions();
+  @Mixin private final DatabaseOption database = new DatabaseOption();
+  @Mixin private final JobOptions jobs = new JobOptions();
     private final Terminal terminal;
 
     @Option(
@@ -126,40 +135,42 @@ public final class BackupCommand implements Runnable {
       try (locations;
           var connection = options.connect(locations.retryTimeout());
           var progress = new Progress(terminal, "records")) {
-        BackupDirectory target = locations.at(to);
-        BackupDirectory earlier = base == null ? null : locations.at(base);
-        BackupRun.Request request =
-            new BackupRun.Request(target, options.timestamp(at), earlier, prefix.range());
-        Manifest manifest = new BackupRun(connection, request, progress::at).run();
-        Duration took = progress.elapsed();
-        progress.clear();
-        SeriesFolders.keepManual(target);
-        Registration registration = new Registration(connection, terminal);
-        if (schedule != null) {
-          registration.protect(schedule, manifest.timestamp());
-        }
-        registration.record(target, manifest.timestamp(), manifest.timestamp());
-        if (earlier != null) {
-          keepBase(earlier, target);
-        }
-        new Printer(terminal, options.format())
-            .single(Reports.row(target, manifest), Reports.created(target, manifest, took));
+        var job = jobs.request(StartBackupJobRequest.Kind.BACKUP, to, locations);
+        Optional<BackupSummary> backup =
+            job == null
+                ? Optional.of(take(connection, progress))
+                : jobs.run(connection, withOptions(job), progress, terminal, options.format())
+                    .map(JobResult::backup);
+        backup.ifPresent(each ->
+            Reports.print(each, Reports.row(each), progress, terminal, options.format()));
         return 0;
       }
     }
 
-    /// Protects the base from rotation. The base may be read-only, which must not fail a finished
-    /// backup.
-    private void keepBase(BackupDirectory earlier, BackupDirectory target) {
-      try {
-        SeriesFolders.keepBase(earlier, target);
-      } catch (IOException e) {
-        terminal
-            .err()
-            .printf(
-                "warning: backup rotate may delete the base of this backup unless you create %s: %s%n",
-                earlier.store().show(BackupDirectory.KEEP), e.getMessage());
+    private BackupSummary take(BackupConnection connection, Progress progress)
+        throws IOException, InterruptedException {
+      BackupDirectory target = locations.at(to);
+      var request =
+          new BackupRun.Request(
+              target,
+              options.timestamp(at),
+              base == null ? null : locations.at(base),
+              prefix.range(),
+              database.database(prefix));
+      return new Backups(new LocalExecution<>(connection, target, progress::at), connection)
+          .create(request, Objects.requireNonNullElse(schedule, ""));
+    }
+
+    private StartBackupJobRequest.Builder withOptions(StartBackupJobRequest.Builder job) {
+      prefix.addTo(job);
+      options.addTimestamp(at, job);
+      if (base != null) {
+        job.putOptions("incremental_from", base);
       }
+      if (schedule != null) {
+        job.putOptions("schedule", schedule);
+      }
+      return job.setDatabase(database.database(prefix));
     }
   }
 

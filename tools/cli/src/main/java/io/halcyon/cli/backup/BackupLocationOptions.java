@@ -32,6 +32,10 @@ final class BackupLocationOptions implements AutoCloseable {
       })
   private @Nullable Path keyFile;
 
+  boolean hasKey() {
+    return keyFile != null;
+  }
+
   Duration retryTimeout() {
     return retryTimeout;
   }

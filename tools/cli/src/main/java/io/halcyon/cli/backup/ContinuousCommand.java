@@ -3,15 +3,19 @@ package io.halcyon.cli.backup;
 import io.halcyon.backup.continuous.Archive;
 import io.halcyon.backup.continuous.ContinuousBackup;
 import io.halcyon.backup.continuous.Timeline;
+import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.Manifest;
 import io.halcyon.backup.format.Segment;
+import io.halcyon.backup.parts.LocalExecution;
 import io.halcyon.backup.rpc.BackupConnection;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Row;
 import io.halcyon.cli.output.Terminal;
+import io.halcyon.core.config.DurationText;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.proto.v1.StartBackupJobRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
@@ -29,13 +33,15 @@ import picocli.CommandLine.Option;
     name = "continuous",
     header = "Backs up every change until it is stopped, for point-in-time restore.",
     description = {
-      "It starts with a full backup, or resumes the backup in PLACE. It outlasts outages of the cluster and the store. One process writes a location at a time."
+      "It starts with a full backup, or resumes the backup in PLACE. It outlasts outages of the cluster and the store. One process writes a location at a time.",
+      "With --destination it starts a job, or changes the settings of the one that writes there, and returns."
     },
     footerHeading = "%nExample:%n",
     footer = "  halcyon backup continuous --in s3://backups/shop --full-every 1d --keep 7d")
 final class ContinuousCommand implements Callable<Integer>, ContinuousBackup.Listener {
   @Mixin private final BackupOptions options = new BackupOptions();
   @Mixin private final BackupLocationOptions locations = new BackupLocationOptions();
+  @Mixin private final JobOptions jobs = new JobOptions();
   private final Terminal terminal;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private volatile boolean hadGap;
@@ -86,12 +92,14 @@ final class ContinuousCommand implements Callable<Integer>, ContinuousBackup.Lis
         || (rounds != null && rounds < 1)) {
       throw options.wrong("--interval, --full-every, --keep and --rounds must be positive");
     }
-    var retention = new ContinuousBackup.Retention(fullEvery, keep);
+    var job = jobs.request(StartBackupJobRequest.Kind.CONTINUOUS_BACKUP, place, locations);
+    if (job != null) {
+      submit(job);
+      return 0;
+    }
     try (locations;
         BackupConnection connection = options.connect(locations.retryTimeout());
-        var backup =
-            new ContinuousBackup(
-                connection, connection, new Archive(locations.at(place)), retention, this)) {
+        var backup = backup(connection, locations.at(place))) {
       Thread atExit = Thread.ofPlatform().name("halcyon-backup-end").unstarted(() -> stop(backup));
       Runtime.getRuntime().addShutdownHook(atExit);
       try {
@@ -104,6 +112,27 @@ final class ContinuousCommand implements Callable<Integer>, ContinuousBackup.Lis
       }
     }
     return hadGap ? 1 : 0;
+  }
+
+  private ContinuousBackup backup(BackupConnection connection, BackupDirectory root) {
+    return new ContinuousBackup(
+        new LocalExecution<>(connection, root, (_, _) -> {}),
+        connection,
+        new Archive(root),
+        new ContinuousBackup.Settings(interval, fullEvery, keep),
+        this);
+  }
+
+  private void submit(StartBackupJobRequest.Builder job) {
+    if (rounds != null) {
+      throw options.wrong("--rounds and --destination exclude each other");
+    }
+    job.putOptions("interval", DurationText.format(interval))
+        .putOptions("full_every", DurationText.format(fullEvery))
+        .putOptions("keep", DurationText.format(keep));
+    try (BackupConnection connection = options.connect(locations.retryTimeout())) {
+      JobOptions.start(connection, job, terminal, options.format());
+    }
   }
 
   private void run(ContinuousBackup backup) throws IOException, InterruptedException {

@@ -2,6 +2,9 @@ package io.halcyon.cli.backup;
 
 import io.halcyon.backup.KeyRange;
 import io.halcyon.cli.output.Bytes;
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.proto.v1.StartBackupJobRequest;
+import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -30,6 +33,12 @@ final class PrefixOption {
           : KeyRange.prefix((hex ? Bytes.HEX : Bytes.TEXT).read(prefix));
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+    }
+  }
+
+  void addTo(StartBackupJobRequest.Builder job) {
+    if (prefix != null) {
+      job.putOptions("prefix_hex", HexFormat.of().formatHex(StoredKey.userKey(range().start())));
     }
   }
 }

@@ -4,8 +4,12 @@ import io.halcyon.backup.continuous.Timeline;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.DataFile;
 import io.halcyon.backup.format.Manifest;
+import io.halcyon.backup.operation.BackupSummary;
 import io.halcyon.cli.output.ByteCount;
 import io.halcyon.cli.output.Bytes;
+import io.halcyon.cli.output.OutputFormat;
+import io.halcyon.cli.output.Printer;
+import io.halcyon.cli.output.Progress;
 import io.halcyon.cli.output.Row;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.core.hlc.HlcTimestamp;
@@ -20,17 +24,20 @@ final class Reports {
   private Reports() {}
 
   static Row row(BackupDirectory directory, Manifest manifest) {
-    Manifest.Base base = manifest.base();
-    return Row.of("place", directory.store().place())
-        .with("kind", base == null ? "full" : "incremental")
-        .with("timestamp", manifest.moment())
-        .with("created", manifest.createdAt())
-        .with("records", manifest.records())
-        .with("deletions", manifest.deletions())
-        .with("bytes", manifest.bytes())
-        .with("id", manifest.id())
-        .with("base", base == null ? null : base.id())
-        .with("cluster", manifest.clusterId());
+    return row(BackupSummary.of(directory, manifest, List.of(), List.of()));
+  }
+
+  static Row row(BackupSummary backup) {
+    return Row.of("place", backup.place())
+        .with("kind", backup.base() == null ? "full" : "incremental")
+        .with("timestamp", backup.timestamp())
+        .with("created", backup.created())
+        .with("records", backup.records())
+        .with("deletions", backup.deletions())
+        .with("bytes", backup.bytes())
+        .with("id", backup.id())
+        .with("base", backup.base())
+        .with("cluster", backup.cluster());
   }
 
   /// Returns a row for each restorable window of a continuous backup, and warns of gaps.
@@ -64,15 +71,23 @@ final class Reports {
         .with("sha256", file.sha256());
   }
 
-  static String created(BackupDirectory target, Manifest manifest, Duration took) {
-    return "%s backup of %s in %s: %,d records, %s, stored as %s"
-        .formatted(
-            manifest.base() == null ? "full" : "incremental",
-            manifest.moment(),
-            target.store().place(),
-            manifest.records(),
-            speed(manifest.recordBytes(), took),
-            ByteCount.show(manifest.bytes()));
+  /// Prints a backup that has just finished, after its warnings.
+  static void print(
+      BackupSummary backup, Row row, Progress progress, Terminal terminal, OutputFormat format) {
+    Duration took = progress.elapsed();
+    progress.clear();
+    backup.warnings().forEach(terminal::report);
+    String text =
+        "%s backup of %s in %s: %,d records, %s, stored as %s%s"
+            .formatted(
+                backup.base() == null ? "full" : "incremental",
+                backup.timestamp(),
+                backup.place(),
+                backup.records(),
+                speed(backup.recordBytes(), took),
+                ByteCount.show(backup.bytes()),
+                backup.deleted().isEmpty() ? "" : "; deleted " + String.join(", ", backup.deleted()));
+    new Printer(terminal, format).single(row, text);
   }
 
   /// Returns for instance `12.0 MiB in 0.5 s (24.0 MiB/s)`.

@@ -2,8 +2,11 @@ package io.halcyon.cli.backup;
 
 import io.halcyon.backup.continuous.Timeline;
 import io.halcyon.backup.format.BackupDirectory;
+import io.halcyon.backup.operation.PointInTimeParser;
+import io.halcyon.backup.parts.LocalExecution;
 import io.halcyon.backup.restore.RestoreRun;
 import io.halcyon.backup.restore.Selection;
+import io.halcyon.backup.rpc.Loads;
 import io.halcyon.cli.output.ControlCharacters;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Progress;
@@ -11,6 +14,7 @@ import io.halcyon.cli.output.Row;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.proto.v1.StartBackupJobRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -39,6 +43,7 @@ import picocli.CommandLine.Option;
       "  halcyon restore --from /backups/tuesday",
       "  halcyon restore --from s3://backups/shop/tuesday --encrypt-key-file backup.key",
       "  halcyon restore --newest --from s3://backups/shop",
+      "  halcyon restore --newest --destination vault --from shop",
       "  halcyon restore --from /backups/shop --at '2026-01-31 12:00 UTC'",
       "  halcyon restore --from /backups/shop --at '10 minutes ago' --table orders --as orders_old",
       "  halcyon restore --from /backups/shop --at 1764000000000.3 --database shop --as shop_old",
@@ -50,6 +55,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Mixin private final BackupOptions options = new BackupOptions();
   @Mixin private final PrefixOption prefix = new PrefixOption();
   @Mixin private final BackupLocationOptions locations = new BackupLocationOptions();
+  @Mixin private final JobOptions jobs = new JobOptions();
   @Mixin private final NewestOption newest = new NewestOption();
   private final Terminal terminal;
 
@@ -128,11 +134,37 @@ public final class RestoreCommand implements Callable<Integer> {
     try (locations;
         var connection = options.connect(locations.retryTimeout());
         var progress = new Progress(terminal, "records")) {
-      BackupDirectory backup = newest.of(locations.at(from));
-      RestoreRun.Request request =
-          new RestoreRun.Request(
-              backup, options.timestamp(at), prefix.range(), selection, overwrite);
-      RestoreRun.Result result = new RestoreRun(connection, request, progress::at).run();
+      var job = jobs.request(StartBackupJobRequest.Kind.RESTORE, from, locations);
+      if (job == null) {
+        BackupDirectory backup = newest.of(locations.at(from));
+        var request =
+            new RestoreRun.Request(backup, options.timestamp(at), prefix.range(), selection, overwrite);
+        var execution = new LocalExecution<Loads>(connection, backup, progress::at);
+        print(new RestoreRun(execution, request).run(), backup.store().place(), progress);
+      } else {
+        jobs.run(connection, withOptions(job, selection), progress, terminal, options.format())
+            .ifPresent(done -> print(Objects.requireNonNull(done.restore()), done.place(), progress));
+      }
+      return 0;
+    }
+  }
+
+  private StartBackupJobRequest.Builder withOptions(StartBackupJobRequest.Builder job, Selection selection) {
+    prefix.addTo(job);
+    options.addTimestamp(at, job);
+    if (newName != null) {
+      job.putOptions("new_name", newName);
+    }
+    if (newest.isSet()) {
+      job.putOptions("newest", "");
+    }
+    if (overwrite) {
+      job.putOptions("overwrite", "");
+    }
+    return job.setDatabase(selection.database()).addAllTables(selection.tables());
+  }
+
+  private void print(RestoreRun.Result result, String place, Progress progress) {
       Duration took = progress.elapsed();
       progress.clear();
       String notes =
@@ -143,7 +175,7 @@ public final class RestoreCommand implements Callable<Integer> {
           .single(
               Row.of("timestamp", moment)
                   .with("written", result.written())
-                  .with("place", backup.store().place())
+                  .with("place", place)
                   .with("notes", result.notes()),
               String.format(
                   Locale.ROOT,
@@ -152,9 +184,7 @@ public final class RestoreCommand implements Callable<Integer> {
                   Timeline.time(result.timestamp()),
                   result.written(),
                   took.toMillis() / 1e3,
-                  backup.store().place(),
-                  notes));
-      return 0;
-    }
+                  place,
+ notes));
   }
 }

@@ -1,29 +1,25 @@
 package io.halcyon.cli.backup;
 
-import io.halcyon.backup.continuous.Archive;
-import io.halcyon.backup.create.BackupRun;
 import io.halcyon.backup.format.BackupDirectory;
-import io.halcyon.backup.format.Manifest;
+import io.halcyon.backup.operation.BackupSummary;
+import io.halcyon.backup.operation.Backups;
+import io.halcyon.backup.operation.JobResult;
+import io.halcyon.backup.parts.LocalExecution;
 import io.halcyon.backup.rpc.BackupConnection;
-import io.halcyon.backup.series.Series;
-import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Progress;
 import io.halcyon.cli.output.Terminal;
-import io.halcyon.core.failure.Failure;
-import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.hlc.SystemClock;
-import io.halcyon.proto.v1.BeginExportRequest;
+import io.halcyon.core.config.DurationText;
+import io.halcyon.proto.v1.StartBackupJobRequest;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Takes the next backup of a series and deletes expired ones. Intended to be run by a scheduler.
+/// Takes the next backup of a series and deletes expired ones. A scheduler runs it, or a job.
 @Command(
     name = "rotate",
     header = "Takes the next backup of a series and deletes expired ones.",
@@ -39,6 +35,8 @@ final class RotateCommand implements Callable<Integer> {
   @Mixin private final BackupOptions options = new BackupOptions();
   @Mixin private final PrefixOption prefix = new PrefixOption();
   @Mixin private final BackupLocationOptions locations = new BackupLocationOptions();
+  @Mixin private final DatabaseOption database = new DatabaseOption();
+  @Mixin private final JobOptions jobs = new JobOptions();
   private final Terminal terminal;
 
   @Option(
@@ -66,56 +64,57 @@ final class RotateCommand implements Callable<Integer> {
       })
   private Duration keep = Duration.ZERO;
 
+  @Option(
+      names = "--every",
+      paramLabel = "TIME",
+      description =
+          "With --destination: start a job that takes a backup at this interval, or change the settings of the one that does.")
+  private @Nullable Duration every;
+
   RotateCommand(Terminal terminal) {
     this.terminal = terminal;
   }
 
-  private static Instant now() {
-    return Instant.ofEpochMilli(SystemClock.INSTANCE.millis());
-  }
-
   @Override
   public Integer call() throws IOException, InterruptedException {
+    var job = jobs.request(StartBackupJobRequest.Kind.BACKUP, place, locations);
+    if (job == null && every != null) {
+      throw options.wrong("--every needs --destination");
+    }
     try (locations;
         BackupConnection connection = options.connect(locations.retryTimeout());
         var progress = new Progress(terminal, "records")) {
-      BackupDirectory root = locations.at(place);
-      Series series = new Series(root);
-      String cluster = connection.begin(BeginExportRequest.getDefaultInstance()).getClusterId();
-      BackupDirectory base = Series.base(series.members(), cluster, fullEvery, now());
-      BackupDirectory target = series.next(now());
-      Manifest manifest = take(connection, target, base, progress);
-      Duration took = progress.elapsed();
-      progress.clear();
-      Registration registration = new Registration(connection, terminal);
-      registration.protect(root.store().place(), manifest.timestamp());
-      List<String> deleted = series.expire(keep, now());
-      registration.record(root, new Archive(root).oldest(), manifest.timestamp());
-      String more = deleted.isEmpty() ? "" : "; deleted " + String.join(", ", deleted);
-      new Printer(terminal, options.format())
-          .single(
-              Reports.row(target, manifest).with("deleted", deleted.size()),
-              Reports.created(target, manifest, took) + more);
+      if (job != null && every != null) {
+        job.putOptions("every", DurationText.format(every));
+        JobOptions.start(connection, withOptions(job), terminal, options.format());
+        return 0;
+      }
+      Optional<BackupSummary> backup =
+          job == null
+              ? Optional.of(take(connection, progress))
+              : jobs.run(connection, withOptions(job), progress, terminal, options.format())
+                  .map(JobResult::backup);
+      backup.ifPresent(each ->
+          Reports.print(
+              each, Reports.row(each).with("deleted", each.deleted().size()), progress, terminal, options.format()));
       return 0;
     }
   }
 
-  private Manifest take(
-      BackupConnection connection,
-      BackupDirectory target,
-      @Nullable BackupDirectory base,
-      Progress progress)
+  private BackupSummary take(BackupConnection connection, Progress progress)
       throws IOException, InterruptedException {
-    try {
-      BackupRun.Request request = new BackupRun.Request(target, 0, base, prefix.range());
-      return new BackupRun(connection, request, progress::at).run();
-    } catch (HalcyonException e) {
-      if (base == null || !(e.failure() instanceof Failure.OutOfRange)) {
-        throw e;
-      }
-      terminal.err().println("taking a full backup, because " + e.getMessage());
-      target.store().delete(BackupDirectory.MANIFEST);
-      return take(connection, target, null, progress);
-    }
+    BackupDirectory root = locations.at(place);
+    return new Backups(new LocalExecution<>(connection, root, progress::at), connection)
+        .rotate(
+            new Backups.Rotation(
+                root, prefix.range(), database.database(prefix), fullEvery, keep, Duration.ZERO));
+  }
+
+  private StartBackupJobRequest.Builder withOptions(StartBackupJobRequest.Builder job) {
+    prefix.addTo(job);
+    return job.setDatabase(database.database(prefix))
+        .putOptions("rotate", "")
+        .putOptions("full_every", DurationText.format(fullEvery))
+        .putOptions("keep", DurationText.format(keep));
   }
 }

@@ -2,9 +2,11 @@ package io.halcyon.cli.backup;
 
 import io.halcyon.backup.KeyRange;
 import io.halcyon.backup.format.BackupDirectory;
+import io.halcyon.backup.parts.LocalExecution;
 import io.halcyon.backup.restore.RestoreRun;
 import io.halcyon.backup.restore.Selection;
 import io.halcyon.backup.rpc.BackupConnection;
+import io.halcyon.backup.rpc.Loads;
 import io.halcyon.cli.output.OutputFormat;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Progress;
@@ -75,11 +77,11 @@ final class TryCommand implements Callable<Integer> {
       BackupDirectory backup = newest.of(locations.at(place));
       RestoreRun.Request request =
           new RestoreRun.Request(
-              backup, PointInTimeParser.option(at, spec), KeyRange.ALL, Selection.TRIAL, false);
+              backup, BackupOptions.timestamp(at, spec), KeyRange.ALL, Selection.TRIAL, false);
       try (EmbeddedCluster cluster = Halcyon.cluster(1).shards(1).start()) {
         RestoreRun.Result result;
         try (BackupConnection connection = new BackupConnection(cluster.endpoints(), TIMEOUT)) {
-          result = new RestoreRun(connection, request, progress::at).run();
+          result = new RestoreRun(new LocalExecution<Loads>(connection, backup, progress::at), request).run();
         }
         StoredRows read = StoredRows.read(cluster.client().sql());
         Duration took = progress.elapsed();

@@ -5,10 +5,11 @@ import io.halcyon.backup.CatalogKeys;
 import io.halcyon.backup.continuous.Archive;
 import io.halcyon.backup.continuous.Timeline;
 import io.halcyon.backup.format.BackupDirectory;
+import io.halcyon.backup.parts.LocalExecution;
 import io.halcyon.backup.restore.Chain;
 import io.halcyon.backup.restore.Comparison;
 import io.halcyon.backup.restore.RestorePoint;
-import io.halcyon.backup.restore.Verification;
+import io.halcyon.backup.restore.VerifyTask;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Progress;
 import io.halcyon.cli.output.Row;
@@ -89,7 +90,9 @@ final class VerifyBackupCommand implements Callable<Integer> {
   }
 
   private long verify(Chain chain, Progress progress) throws IOException, InterruptedException {
-    records += new Verification(chain, _ -> true, progress::at).run();
+    BackupDirectory newest = chain.links().getLast().directory();
+    VerifyTask.verify(new LocalExecution<>(VerifyTask.NO_CLUSTER, newest, progress::at), chain, _ -> true);
+    records += chain.records();
     backups += chain.links().size();
     bytes += chain.recordBytes();
     return chain.newest().timestamp();

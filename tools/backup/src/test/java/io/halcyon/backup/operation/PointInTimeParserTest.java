@@ -1,4 +1,4 @@
-package io.halcyon.cli.backup;
+package io.halcyon.backup.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,9 +1,7 @@
-package io.halcyon.cli.backup;
+package io.halcyon.backup.operation;
 
-import io.halcyon.cli.connection.Timestamps;
 import io.halcyon.core.config.DurationText;
 import io.halcyon.core.hlc.HlcTimestamp;
-import io.halcyon.core.hlc.SystemClock;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -14,13 +12,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 
-/// Parses points in time from command-line arguments. Stateless.
-final class PointInTimeParser {
-  static final String HELP =
+/// Parses points in time that users write. Stateless.
+public final class PointInTimeParser {
+  public static final String HELP =
       "'2026-01-31 12:00:00+01', '12:00 UTC', '10 minutes ago' or 1764000000000.3; without a zone, this machine's.";
 
   private static final Pattern TIMESTAMP = Pattern.compile("\\d+(\\.\\d+)?");
@@ -34,29 +29,15 @@ final class PointInTimeParser {
 
   private PointInTimeParser() {}
 
-  /// Returns a packed timestamp; 0 if the option is absent.
-  ///
-  /// @throws ParameterException if the text is not a valid time
-  static long option(@Nullable String typed, CommandSpec command) {
-    try {
-      return typed == null
-          ? 0
-          : read(
-              typed, Instant.ofEpochMilli(SystemClock.INSTANCE.millis()), ZoneId.systemDefault());
-    } catch (IllegalArgumentException e) {
-      throw new ParameterException(command.commandLine(), e.getMessage(), e);
-    }
-  }
-
   /// Returns a positive packed timestamp.
   ///
   /// @throws IllegalArgumentException if the text is not a valid time; the message is for the user
-  static long read(String typed, Instant now, ZoneId local) {
+  public static long read(String typed, Instant now, ZoneId local) {
     String text = typed.strip();
     try {
       if (TIMESTAMP.matcher(text).matches()) {
         // 0 would mean the latest timestamp.
-        return Math.max(1, Timestamps.read(text).packed());
+        return Math.max(1, HlcTimestamp.parse(text).packed());
       }
       long millis = instant(text, now, local).toEpochMilli();
       if (millis < 1 || millis > HlcTimestamp.millisOf(HlcTimestamp.MAX_PACKED)) {

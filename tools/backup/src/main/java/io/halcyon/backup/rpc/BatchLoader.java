@@ -1,7 +1,6 @@
-package io.halcyon.backup.restore;
+package io.halcyon.backup.rpc;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.halcyon.backup.rpc.BackupConnection;
 import io.halcyon.core.backup.RecordReader;
 import io.halcyon.core.backup.RecordWriter;
 import io.halcyon.core.id.Epoch;
@@ -19,32 +18,33 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Loads records into the cluster in batches, with a few requests in flight. Once the cluster has
 /// reported its ring, a batch has the records of one shard, which ingests it as one file. Used by
 /// one thread.
-final class BatchLoader implements AutoCloseable {
+final class BatchLoader implements Loads.Load {
   /// With one more record a batch must fit into a message, and should fit into a file.
   private static final int BATCH_BYTES = (2 << 20) - (64 << 10);
 
-  /// The limit on the buffered batches of all shards together.
+  /// The limit on the buffered batches of all shards together. Several loaders run at a time.
   private static final long BUFFERED_BYTES_MAX =
-      Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 8);
+      Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 16);
 
   /// Smaller batches are not worth a request for each shard.
   private static final int SHARD_BATCH_BYTES_MIN = 512 << 10;
 
   private static final int ANY_SHARD = 0;
-  private static final int IN_FLIGHT_MAX = 4;
+  private static final int IN_FLIGHT_MAX = 3;
 
-  private final BackupConnection connection;
+  private final Function<LoadRequest, LoadResponse> cluster;
   private final boolean full;
   private final ExecutorService threads =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("halcyon-restore-", 0).factory());
   private final Deque<Future<LoadResponse>> inFlight = new ArrayDeque<>();
   private final Map<Integer, RecordWriter> batches = new HashMap<>();
-  private LoadRing reportedRing = LoadRing.getDefaultInstance();
+  private LoadRing reportedRing;
   private long ringEpoch;
   private @Nullable Ring ring;
   private int batchBytes = BATCH_BYTES;
@@ -52,14 +52,14 @@ final class BatchLoader implements AutoCloseable {
   private long written;
 
   /// @param full whether the records come from a full backup, so that no key has been loaded before
-  BatchLoader(BackupConnection connection, boolean full) {
-    this.connection = connection;
+  BatchLoader(Function<LoadRequest, LoadResponse> cluster, boolean full) {
+    this.cluster = cluster;
     this.full = full;
+    this.reportedRing = cluster.apply(LoadRequest.newBuilder().setRingEpoch(0).build()).getRing();
   }
 
-  /// Adds a record if the filter selects it; blocks while too many requests are in flight. Returns
-  /// whether the record filled a batch.
-  boolean add(RecordReader record, RestoreFilter filter) throws InterruptedException {
+  @Override
+  public void add(RecordReader record) throws InterruptedException {
     if (record.isSql() != sql) {
       flush();
       sql = record.isSql();
@@ -75,11 +75,10 @@ final class BatchLoader implements AutoCloseable {
                 StoredKey.token(record.buffer(), record.keyOffset(), record.keyLength()));
     RecordWriter batch =
         batches.computeIfAbsent(shard, _ -> new RecordWriter(batchBytes + (64 << 10)));
-    boolean filled = filter.copy(record, batch) && batch.size() >= batchBytes;
-    if (filled) {
+    batch.copy(record);
+    if (batch.size() >= batchBytes) {
       send(batch);
     }
-    return filled;
   }
 
   private void adoptRing() {
@@ -114,11 +113,11 @@ final class BatchLoader implements AutoCloseable {
             .setRingEpoch(reportedRing.getEpoch())
             .build();
     batch.clear();
-    inFlight.add(threads.submit(() -> connection.load(request)));
+    inFlight.add(threads.submit(() -> cluster.apply(request)));
   }
 
-  /// Waits until everything is committed; returns how many records were written.
-  long finish() throws InterruptedException {
+  @Override
+  public long finish() throws InterruptedException {
     flush();
     awaitInFlightAtMost(0);
     return written;

@@ -1,0 +1,257 @@
+package io.halcyon.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.halcyon.cli.Run;
+import io.halcyon.client.HalcyonClient;
+import io.halcyon.core.file.StrictFiles;
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.testing.Eventually;
+import io.halcyon.router.destination.DestinationsConfig;
+import io.halcyon.sql.catalog.store.CatalogIndex;
+import io.halcyon.testkit.Jdbc;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Backups and restores as jobs of three routers.
+@Timeout(600)
+class BackupJobsIT {
+  private static final String EXPORTED = "halcyon_router_backup_exported_bytes_total";
+  private static final String READ = "halcyon_router_restore_read_bytes_total";
+  private static final String SLOWLY = "detached, rate = '64KiB'";
+
+  @TempDir static Path directory;
+
+  private static Path vault;
+  private static JobCluster cluster;
+
+  @BeforeAll
+  static void start() throws Exception {
+    vault = Files.createDirectory(directory.resolve("vault"));
+    Path sealed = Files.createDirectory(directory.resolve("sealed"));
+    Path key = Files.writeString(directory.resolve("key"), "0f".repeat(32));
+    cluster =
+        new JobCluster(
+            6,
+            new DestinationsConfig(
+                Map.of("vault", vault.toString(), "sealed", sealed.toString()),
+                Map.of(),
+                Map.of("sealed", key.toString()),
+                Map.of(),
+                Map.of()));
+    var _ = cluster.addRouter();
+    var _ = cluster.addRouter();
+    cluster.fill("big", 3_000);
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  /// Whatever way a job ends, it leaves neither parts nor a protection of its own.
+  @AfterEach
+  void nothingIsLeft() throws Exception {
+    assertThat(cluster.stored(CatalogIndex.JOB_PARTS, 0)).isEmpty();
+    Eventually.holds(
+        "no protection of a job",
+        () -> cluster.protections().stream().noneMatch(name -> name.startsWith("backup job")));
+  }
+
+  private static Run command(String words) {
+    List<String> all = new ArrayList<>(List.of(words.split(" ", -1)));
+    all.add(BackupCommands.router(cluster.embedded()));
+    return Run.halcyon(all);
+  }
+
+  private static String succeeds(String words) {
+    Run run = command(words);
+    assertThat(run.code()).as(run.err()).isZero();
+    return run.out();
+  }
+
+  private static void assertShared(List<Double> before, List<Double> after) {
+    List<Double> done = IntStream.range(0, 3).mapToObj(i -> after.get(i) - before.get(i)).toList();
+    double all = done.stream().mapToDouble(Double::doubleValue).sum();
+    assertThat(all).isGreaterThan(3_000_000);
+    assertThat(done).allMatch(bytes -> bytes <= all / 2, "at most half of " + all);
+  }
+
+  @Test
+  void noneOfThreeRoutersDoesOverHalfOfABackupOrRestore() throws Exception {
+    List<Double> before = cluster.counters(EXPORTED);
+    cluster.sql("BACKUP TO vault 'shared' WITH (rate = '1MiB')");
+    assertShared(before, cluster.counters(EXPORTED));
+
+    before = cluster.counters(READ);
+    cluster.sql("RESTORE TABLE big FROM vault 'shared' WITH (new_name = 'copy', rate = '1MiB')");
+    assertShared(before, cluster.counters(READ));
+
+    assertThat(cluster.digest("copy")).isEqualTo(cluster.digest("big"));
+    cluster.sql("DROP TABLE copy");
+  }
+
+  @Test
+  void commandsAndJobsContinueEachOthersEncryptedChain() throws Exception {
+    HalcyonClient client = cluster.embedded().client();
+    String own = " --prefix=chain/ --encrypt-key-file=" + directory.resolve("key");
+    Path sealed = directory.resolve("sealed");
+    client.put("chain/kept", "1");
+    client.put("chain/deleted", "1");
+    succeeds("backup create --to=" + sealed.resolve("first") + own);
+    client.delete("chain/deleted");
+    client.put("chain/expiring", "2", Duration.ofHours(1));
+    assertThat(succeeds("backup create --destination=sealed --to=second --incremental-from=first --prefix=chain/"))
+        .startsWith("incremental backup of");
+    client.put("chain/kept", "3");
+    succeeds("backup create --to=%s --incremental-from=%s%s".formatted(sealed.resolve("third"), sealed.resolve("second"), own));
+    client.put("chain/kept", "later");
+    client.delete("chain/expiring");
+
+    assertThat(command("restore --destination=sealed --from=third").err()).contains("--overwrite");
+    assertThat(succeeds("restore --destination=sealed --from=. --newest --overwrite")).contains("third");
+
+    assertThat(client.get("chain/kept").orElseThrow().text()).isEqualTo("3");
+    assertThat(client.get("chain/deleted")).isEmpty();
+    assertThat(client.get("chain/expiring").orElseThrow().expiresAt()).isPresent();
+  }
+
+  @Test
+  void aBackupOfOneDatabaseHasAllItsRowsAndNoOthers() throws Exception {
+    cluster.sql("CREATE DATABASE shop", "CREATE ROLE clerk IN ROLE pg_start_backup");
+    cluster.sqlIn(
+        "shop",
+        "CREATE TABLE a (id serial PRIMARY KEY, v text UNIQUE); INSERT INTO a (v) VALUES ('x'), ('y')",
+        "ALTER TABLE a ENABLE ROW LEVEL SECURITY; CREATE POLICY one ON a USING (id = 3); GRANT SELECT ON a TO clerk");
+    String id = cluster.sql("SET ROLE clerk", "BACKUP DATABASE shop TO vault 'shop/full'");
+    cluster.sqlIn(
+        "shop",
+        "DELETE FROM a WHERE id = 1; INSERT INTO a (v) VALUES ('z'); CREATE TABLE b AS SELECT 7 AS n",
+        "ALTER TABLE a SET (placement = colocated)");
+    succeeds("backup create --database=shop --to=%s --incremental-from=%s".formatted(vault.resolve("shop/next"), vault.resolve("shop/full")));
+    cluster.sql("DROP DATABASE shop", "RESTORE FROM vault 'shop/next'");
+
+    assertThat(Long.parseLong(cluster.job(id, "bytes_done"))).isLessThan(100_000);
+    assertThat(cluster.sqlIn("shop", "SELECT string_agg(v, '' ORDER BY v) || (TABLE b) FROM a")).isEqualTo("yz7");
+    assertThat(cluster.sqlIn("shop", "SET ROLE clerk", "SELECT string_agg(v, '') FROM a")).isEqualTo("z");
+    assertThat(cluster.sqlIn("shop", "INSERT INTO a (v) VALUES ('w') RETURNING id > 3")).isEqualTo("t");
+    assertThatThrownBy(() -> cluster.sql("RESTORE TABLE big FROM vault 'shop/next' WITH (new_name = 'none')"))
+        .hasMessageContaining("the backup has only the database shop");
+    assertThatThrownBy(() -> cluster.sql("BACKUP TO vault 'shop/all' WITH (incremental_from = 'shop/next')"))
+        .hasMessageContaining("has fewer keys");
+    cluster.sql("DROP DATABASE shop", "DROP ROLE clerk");
+  }
+
+  @Test
+  void badOrForbiddenRequestsStartNoJob() throws Exception {
+    cluster.sql("CREATE ROLE operator IN ROLE pg_start_backup");
+    String jobs = cluster.sql("SELECT count(*) FROM halcyon_jobs");
+    for (String option : List.of("rotate", "every = '1h'", "schedule = 'daily'")) {
+      Jdbc.failsWith("42501", () -> cluster.sql("SET ROLE operator", "BACKUP TO vault 'x' WITH (%s)".formatted(option)));
+    }
+    for (String statement :
+        List.of(
+            "BACKUP TO vault '../x'",
+            "BACKUP TO vault 'x' WITH (incremental_from = '/etc')",
+            "BACKUP TO vault 'x' WITH (keep = '1d')",
+            "BACKUP TO vault 'x' WITH (every = '1ms')",
+            "BACKUP TO vault 'x' WITH (rate = 'fast')",
+            "BACKUP TO vault 'x' WITH (at = 'soon')",
+            "BACKUP DATABASE halcyon TO vault 'x' WITH (prefix = 'p')",
+            "RESTORE FROM vault 'x' WITH (new_name = 'y')")) {
+      Jdbc.failsWith("22023", () -> cluster.sql(statement));
+    }
+    Jdbc.failsWith("3D000", () -> cluster.sql("BACKUP DATABASE nowhere TO vault 'x'"));
+    assertThat(command("backup create --destination=nowhere --to=x").err()).contains("does not exist");
+    assertThat(command("backup create --detach --to=" + directory.resolve("x")).code()).isEqualTo(2);
+
+    assertThat(cluster.sql("SELECT count(*) FROM halcyon_jobs")).isEqualTo(jobs);
+    cluster.sql("DROP ROLE operator");
+  }
+
+  @Test
+  void aPausedBackupKeepsItsLocationAndACanceledOneLeavesNothing() throws Exception {
+    String id = cluster.sql("BACKUP TO vault 'canceled' WITH (%s)".formatted(SLOWLY));
+    cluster.awaitThat(id, "bytes_done > 0");
+    cluster.sql("PAUSE JOB " + id);
+
+    assertThat(cluster.protections()).contains("backup job " + id);
+    assertThat(command("backup create --to=" + vault.resolve("canceled")).err()).contains("is not empty");
+    assertThatThrownBy(() -> cluster.sql("BACKUP TO vault 'canceled'")).hasMessageContaining("is not empty");
+    assertThat(vault.resolve("canceled/data")).isNotEmptyDirectory();
+
+    cluster.sql("CANCEL JOB " + id);
+    cluster.await(id, "canceled");
+    assertThat(vault.resolve("canceled")).doesNotExist();
+  }
+
+  @Test
+  void aCanceledRestoreLeavesNoShadowData() throws Exception {
+    cluster.sql("BACKUP TO vault 'source'");
+    String id = cluster.sql("RESTORE TABLE big FROM vault 'source' WITH (new_name = 'never', detached, rate = '512KiB')");
+    cluster.awaitThat(id, "rows_done > 0 OR finished IS NOT NULL OR bytes_done > 3000000");
+    cluster.sql("CANCEL JOB " + id);
+    cluster.await(id, "canceled");
+
+    assertThat(cluster.sql("SELECT to_regclass('never')")).isEmpty();
+    // The first byte of an unreferenced storage id's record is 1 while it is a shadow id.
+    assertThat(cluster.stored(CatalogIndex.UNUSED, 0)).noneMatch(record -> record[0] == 1);
+  }
+
+  @Test
+  void aDestinationThatRefusesFilesFailsABackupButOnlyTroublesARecurringOne() throws Exception {
+    Path obstacle = Files.createFile(vault.resolve("blocked"));
+    Jdbc.failsWith("58030", () -> cluster.sql("BACKUP TO vault 'blocked'"));
+    String id = cluster.sql("BACKUP TO vault 'blocked' WITH (every = '1s', full_every = '1ms', keep = '1ms', prefix = 'none/')");
+    cluster.awaitThat(id, "error IS NOT NULL");
+
+    Files.delete(obstacle);
+    cluster.awaitThat(id, "high_water IS NOT NULL AND error IS NULL");
+    List<Path> first = StrictFiles.list(obstacle);
+    Eventually.holds("the first backup to expire", () -> !StrictFiles.exists(first.getFirst()));
+    assertThat(cluster.protections()).contains("backup " + obstacle);
+
+    cluster.sql("CANCEL JOB " + id);
+    cluster.await(id, "canceled");
+    Eventually.holds("no protection", () -> !cluster.protections().contains("backup " + obstacle));
+  }
+
+  @Test
+  void aContinuousJobIsTheOnlyWriterAndRestoresAnyMoment() throws Exception {
+    cluster.sql("CREATE TABLE log (id int PRIMARY KEY, v int); INSERT INTO log SELECT g, 0 FROM generate_series(1, 50) g");
+    String start = "backup continuous --destination=vault --in=log --interval=200ms -o json";
+    String id = succeeds(start).replaceAll("\\D", "");
+    assertThat(succeeds(start)).contains(id);
+    cluster.awaitThat(id, "high_water IS NOT NULL");
+    assertThat(command("backup continuous --rounds=1 --in=" + vault.resolve("log")).err())
+        .contains("another process is writing");
+    assertThatThrownBy(() -> cluster.sql("BACKUP TO vault 'log/full/7000000000000000'"))
+        .hasMessageContaining("lies within the backup");
+
+    cluster.sql("PAUSE JOB " + id, "UPDATE log SET v = id; DELETE FROM log WHERE id % 3 = 0");
+    String then = cluster.digest("log");
+    String moment = new HlcTimestamp(cluster.now()).toString();
+    cluster.sql("DELETE FROM log", "RESUME JOB " + id);
+    assertThat(succeeds(start + " --keep=9d")).contains(id);
+    cluster.awaitThat(id, "high_water > '%s' AND statement LIKE '%%9d%%'".formatted(cluster.sql("SELECT now() + '2s'")));
+    cluster.sql("RESTORE TABLE log FROM vault 'log' WITH (new_name = 'old', at = '%s')".formatted(moment));
+    assertThat(cluster.digest("old")).isEqualTo(then);
+
+    cluster.sql("CANCEL JOB " + id, "DROP TABLE log, old");
+    cluster.await(id, "canceled");
+    Eventually.holds("no protection", () -> !cluster.protections().contains("backup " + vault.resolve("log")));
+    assertThat(vault.resolve("log/writers")).isEmptyDirectory();
+  }
+}

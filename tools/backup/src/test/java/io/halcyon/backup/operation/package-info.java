@@ -1,0 +1,4 @@
+@NullMarked
+package io.halcyon.backup.operation;
+
+import org.jspecify.annotations.NullMarked;
