@@ -7,6 +7,8 @@
     <filter class="io.halcyon.cli.output.StaleLeaderWarningFilter"/>
   </appender>
   <logger name="org.apache.ratis" level="WARN"/>
+  <!-- Its messages may quote the settings of a destination. -->
+  <logger name="org.apache.kafka" level="OFF"/>
   <logger name="io.grpc" level="WARN"/>
   <logger name="io.halcyon.client.shaded.io.grpc" level="WARN"/>
   <logger name="io.netty" level="WARN"/>

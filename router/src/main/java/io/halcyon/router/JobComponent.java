@@ -1,5 +1,8 @@
 package io.halcyon.router;
 
+import io.halcyon.router.feed.FeedJobRunner;
+import java.time.Duration;
+
 /// Connects the jobs that work at destinations to the rest of a router.
 final class JobComponent {
   private JobComponent() {}
@@ -12,5 +15,13 @@ final class JobComponent {
       MonitoringComponent monitoring,
       SessionComponent sessions) {
     monitoring.localHandler().checkDestinationsWith(sql.destinations()::check);
+    Duration timeout = context.config().transactions().callTimeout();
+    FeedJobRunner.register(
+        sessions.feeds(),
+        sql.destinations(),
+        change -> {
+          var _ = cluster.operators().changeHistory(change, timeout);
+        },
+        context.clock());
   }
 }

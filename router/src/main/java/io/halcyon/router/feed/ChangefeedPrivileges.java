@@ -7,24 +7,30 @@ import io.halcyon.sql.auth.privilege.KeyAccess;
 import io.halcyon.sql.auth.privilege.KeyPrivileges;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.error.SqlError;
+import org.jspecify.annotations.Nullable;
 
 /// Checks that a change feed's caller may read its sources. Thread-safe; blocks.
-record ChangefeedPrivileges(Access access, DistributedSqlEngine engine, Caller caller) {
+///
+/// @param job null for a client's feed. A job has its role's privileges even without TLS, and under
+///   any later name
+record ChangefeedPrivileges(Access access, DistributedSqlEngine engine, Caller caller, FeedJobSpec.@Nullable Definition job) {
   /// Checks the current privileges, whatever past timestamp the feed is at. For a table that has
   /// since been dropped, the privileges at that timestamp apply.
   ///
   /// @throws io.halcyon.sql.error.SqlError 42501 if the caller may not read a source
   void require(Position position, ChangefeedSchema then) {
-    if (access.isOpen()) {
+    if (job == null ? access.isOpen() : job.role() == 0) {
       return;
     }
     CatalogSnapshot now = engine.catalog();
-    KeyPrivileges keys = PrivilegeChecker.of(now, caller.name()).keyPrivileges();
+    requireDestination(now);
+    KeyPrivileges keys = checker(now).keyPrivileges();
     for (Source source : position.sources()) {
       if (source instanceof Source.Pairs pairs) {
         KeyAccess access = KeyAccess.ofPrefix(KeyRight.READ, pairs.stored().toByteArray());
@@ -34,7 +40,7 @@ record ChangefeedPrivileges(Access access, DistributedSqlEngine engine, Caller c
     for (Source.Table table : position.tables()) {
       if (!table.gone() && !table.implied()) {
         CatalogSnapshot catalog = now.find(table.id()) == null ? then.catalog() : now;
-        PrivilegeChecker privilegeChecker = PrivilegeChecker.of(catalog, caller.name());
+        PrivilegeChecker privilegeChecker = checker(catalog);
         runAudited(
             Privilege.SELECT.name(),
             table.name(),
@@ -52,6 +58,29 @@ record ChangefeedPrivileges(Access access, DistributedSqlEngine engine, Caller c
             });
       }
     }
+  }
+
+  /// @throws SqlError 42501 if a job's role may not write to its destination
+  void requireDestination() {
+    requireDestination(engine.catalog());
+  }
+
+  private void requireDestination(CatalogSnapshot now) {
+    if (job != null && job.role() != 0 && !checker(now).mayUseDestination(job.to().name())) {
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "permission denied for destination \"%s\"".formatted(job.to().name()));
+    }
+  }
+
+  private PrivilegeChecker checker(CatalogSnapshot catalog) {
+    if (job == null) {
+      return PrivilegeChecker.of(catalog, caller.name());
+    }
+    if (!(catalog.find(job.role()) instanceof RoleDescriptor role)) {
+      throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "the role that created the feed does not exist");
+    }
+    return PrivilegeChecker.of(catalog, role.name());
   }
 
   /// Runs a check and records its result in the audit log.

@@ -14,6 +14,11 @@ public interface ChangefeedSink {
   ///   that memory
   void send(FollowResponse response, MessageReservation reservation);
 
+  /// Returns whether messages stay in this process, so that no event is too large.
+  default boolean acceptsAnySize() {
+    return false;
+  }
+
   /// Completes the call: there is nothing left to follow.
   void complete();
 

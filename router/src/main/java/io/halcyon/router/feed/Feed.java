@@ -59,7 +59,7 @@ final class Feed {
 
   private final Feeds owner;
   private final FollowRequest request;
-  private final ChangefeedSink sink;
+  private final @Nullable ChangefeedSink sink;
   private final ChangefeedPrivileges privileges;
   private final ChangefeedEventBuilder eventBuilder;
   private final long openedAt;
@@ -75,9 +75,10 @@ final class Feed {
 
   /// Prepares the feed to run. Blocks.
   ///
+  /// @param sink null if the feed will not run
   /// @throws HalcyonException if it cannot start at the requested position
   /// @throws SqlError if a table does not exist, or the caller may not read it
-  Feed(Feeds owner, FollowRequest request, ChangefeedSink sink, ChangefeedPrivileges privileges) {
+  Feed(Feeds owner, FollowRequest request, @Nullable ChangefeedSink sink, ChangefeedPrivileges privileges) {
     this.owner = owner;
     this.request = request;
     this.sink = sink;
@@ -107,6 +108,19 @@ final class Feed {
     this.tables = new ChangefeedTables(schema, position);
     requireTables();
     privileges.require(position, tables.schema());
+  }
+
+  /// Returns the position at which a feed would begin, and fails as the feed would. Blocks.
+  static String startOf(Feeds owner, FollowRequest request, ChangefeedPrivileges privileges) {
+    Feed feed = new Feed(owner, request, null, privileges);
+    try (feed.reservation) {
+      feed.awaitStart();
+      owner.protectedTimestamps().protectPagedRead(feed.position.cursor().resolved(), feed::describe);
+      // Events of tables that have taken a name precede the position, so a given one stays.
+      return request.hasPosition()
+          ? request.getPosition()
+          : feed.position.inCluster(owner.watches().cluster().getClusterId()).text();
+    }
   }
 
   /// A position without a cluster id may name tables of another cluster.
@@ -180,9 +194,7 @@ final class Feed {
   /// @throws ClientGone if the client has disconnected
   void run() {
     try (reservation) {
-      if (!request.hasPosition() && !request.hasAfterTimestamp()) {
-        FeedStart.awaitClosed(owner.watches(), prefixes(_ -> true), openedAt);
-      }
+      awaitStart();
       // After this message the client can resume on another router.
       send(FollowResponse.newBuilder().setOpenedTimestamp(openedAt));
       while (!isOver()) {
@@ -201,11 +213,22 @@ final class Feed {
         position = position.at(Cursor.after(position.cursor().resolved() + 1));
       }
       send(FollowResponse.newBuilder().setEnded(true));
-      sink.complete();
+      sink().complete();
     } catch (HalcyonException e) {
       owner.requireHistory(requestedStart); // the more exact cause
       throw explained(e, position.cursor().resolved());
     }
+  }
+
+  private void awaitStart() {
+    if (!request.hasPosition() && !request.hasAfterTimestamp()) {
+      FeedStart.awaitClosed(owner.watches(), prefixes(_ -> true), openedAt);
+    }
+  }
+
+  /// @throws SqlError if the caller may no longer read a source
+  void requirePrivileges() {
+    privileges.require(position, tables.schema());
   }
 
   /// A table may have taken the name of a dropped one since, so the feed first reaches its start.
@@ -352,7 +375,7 @@ final class Feed {
       emitInParts(event.toByteString());
       return;
     }
-    if (event.getSerializedSize() > WHOLE_BYTES_MAX) {
+    if (event.getSerializedSize() > WHOLE_BYTES_MAX && !sink().acceptsAnySize()) {
       throw new HalcyonException(
           new Failure.Unsupported(
               "a change of %s has %d bytes: follow it with a newer client, or set in_parts"
@@ -378,7 +401,7 @@ final class Feed {
       if (to == event.size()) {
         send(response);
       } else {
-        sink.send(response.build(), reservation);
+        sink().send(response.build(), reservation);
       }
     }
   }
@@ -398,7 +421,11 @@ final class Feed {
     pendingEvents.clear();
     pendingBytes = 0;
     owner.protectedTimestamps().protectPagedRead(position.cursor().resolved(), this::describe);
-    sink.send(response.build(), reservation);
+    sink().send(response.build(), reservation);
+  }
+
+  private ChangefeedSink sink() {
+    return Objects.requireNonNull(sink);
   }
 
   private String describe() {

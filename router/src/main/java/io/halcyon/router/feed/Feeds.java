@@ -15,6 +15,7 @@ import io.halcyon.router.txn.sql.TransactionStorage;
 import io.halcyon.router.watch.StreamStart;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.rpc.CallGuard;
+import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.Client.ClientGone;
 import io.halcyon.sql.engine.DistributedSqlEngine;
@@ -105,7 +106,7 @@ public final class Feeds implements AutoCloseable {
         () -> {
           try {
             running.run(
-                new Feed(this, request, sink, new ChangefeedPrivileges(access, engine, caller)));
+                new Feed(this, request, sink, new ChangefeedPrivileges(access, engine, caller, null)));
           } catch (ClientGone gone) {
             // There is no client left to report to.
           } catch (SqlError e) {
@@ -142,7 +143,7 @@ public final class Feeds implements AutoCloseable {
         throw new HalcyonException(
             new Failure.Invalid("the position follows no existing table or keys"));
       }
-      new ChangefeedPrivileges(access, engine, caller).require(position, schema);
+      new ChangefeedPrivileges(access, engine, caller, null).require(position, schema);
     } catch (SqlError e) {
       throw new HalcyonException(refusal(e), e);
     }
@@ -186,6 +187,15 @@ public final class Feeds implements AutoCloseable {
   public void close() {
     closed = true;
     open.forEach(running -> running.end(CLOSED));
+  }
+
+  /// Returns the privileges of a job's feed. Blocks.
+  ChangefeedPrivileges privilegesOf(FeedJobSpec.Definition job) {
+    Caller creator =
+        engine.catalog().find(job.role()) instanceof RoleDescriptor role
+            ? new Caller(role.name(), true, "")
+            : Caller.ANONYMOUS;
+    return new ChangefeedPrivileges(access, engine, creator, job);
   }
 
   Watches watches() {

@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.cli.HalcyonCommand;
-import io.halcyon.cli.output.Row;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.core.testing.Eventually;
+import io.halcyon.router.feed.sink.FeedSink;
+import io.halcyon.router.feed.sink.KafkaAddress;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.HalcyonTest;
 import io.halcyon.testkit.WithSpreadTables;
@@ -133,15 +134,15 @@ class KafkaSinkIT {
   void aNewProcessFencesTheOldOneAndAbortsItsTransaction() throws Exception {
     var first = new TopicPartition("fenced", 0);
     try (FeedSink old = open("fenced", FOLLOWS)) {
-      old.write(Row.of("n", 1));
+      old.write("{\"n\":1}");
       old.advance("one");
-      old.write(Row.of("n", 2));
+      old.write("{\"n\":2}");
       // Two lines, and the marker of a commit between them.
       Eventually.holds("three records", () -> kafka.end(first) >= 3);
       try (FeedSink next = open("fenced", FOLLOWS)) {
         assertThat(next.position()).isEqualTo("one");
         assertThatThrownBy(() -> old.advance("two")).isInstanceOf(IOException.class);
-        next.write(Row.of("n", 2));
+        next.write("{\"n\":2}");
         next.advance("two");
       }
     }
@@ -157,7 +158,7 @@ class KafkaSinkIT {
       sink.advance("before");
       assertThatThrownBy(
               () -> {
-                sink.write(Row.of("text", "x".repeat(2 << 20)));
+                sink.write("x".repeat(2 << 20));
                 sink.advance("behind");
               })
           .isInstanceOf(IOException.class)
@@ -179,7 +180,7 @@ class KafkaSinkIT {
   @Test
   void closingAbortsTheOpenTransaction() throws Exception {
     try (FeedSink sink = open("closed", FOLLOWS)) {
-      sink.write(Row.of("n", 1));
+      sink.write("{\"n\":1}");
       Eventually.holds("a record", () -> kafka.end(new TopicPartition("closed", 0)) >= 1);
     }
     assertThat(kafka.transaction("halcyon-feed-closed"))
@@ -194,7 +195,7 @@ class KafkaSinkIT {
     var opener =
         new KafkaAddress(kafka.address(), type).opener(FOLLOWS, config, Duration.ofMinutes(1));
     try (FeedSink sink = opener.open(false)) {
-      sink.write(Row.of("n", 1));
+      sink.write("{\"n\":1}");
       sink.advance("one");
     }
     assertThat(kafka.committed(type)).hasSize(KafkaBroker.PARTITIONS);

@@ -1,5 +1,6 @@
 package io.halcyon.cli.feed;
 
+import com.google.protobuf.ByteString;
 import io.halcyon.cli.connection.RouterOptions;
 import io.halcyon.cli.connection.Timestamps;
 import io.halcyon.cli.output.ControlCharacters;
@@ -11,18 +12,29 @@ import io.halcyon.client.Feed;
 import io.halcyon.client.FeedBatch;
 import io.halcyon.client.FeedSpec;
 import io.halcyon.client.HalcyonClient;
+import io.halcyon.client.SqlRow;
+import io.halcyon.core.config.DurationText;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.proto.v1.FollowResponse;
+import io.halcyon.router.feed.sink.FeedDirectory;
+import io.halcyon.router.feed.sink.FeedLines;
+import io.halcyon.router.feed.sink.FeedSegmenter;
+import io.halcyon.router.feed.sink.FeedSink;
+import io.halcyon.router.feed.sink.KafkaAddress;
+import io.halcyon.sql.lexer.QuotedName;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,7 +59,8 @@ import picocli.CommandLine.Spec;
       "  halcyon feed orders --initial-scan --before -o json",
       "  halcyon feed --prefix session/ -o json",
       "  halcyon feed orders --initial-scan --to /var/feeds/orders",
-      "  halcyon feed orders --initial-scan --to kafka://broker:9092/orders"
+      "  halcyon feed orders --initial-scan --to kafka://broker:9092/orders",
+      "  halcyon feed orders --initial-scan --destination events/orders"
     })
 public final class FeedCommand implements Callable<Integer> {
   private final Terminal terminal;
@@ -105,6 +118,14 @@ public final class FeedCommand implements Callable<Integer> {
   private @Nullable String sink;
 
   @Option(
+      names = "--destination",
+      paramLabel = "NAME/PATH",
+      description =
+          "Have the cluster run the feed as a job, to a folder or topic of one of the routers'"
+              + " destinations. The command exits at once, or with --until when the job ends.")
+  private @Nullable String destination;
+
+  @Option(
       names = "--kafka-config",
       paramLabel = "FILE",
       description = "Properties for Kafka's client: TLS, SASL, compression.")
@@ -136,6 +157,9 @@ public final class FeedCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "name tables, or keys with --prefix (--prefix '' for all)");
     }
+    if (destination != null && (sink != null || spec.commandLine().getParseResult().hasMatchedOption("--kafka-patience"))) {
+      throw new ParameterException(spec.commandLine(), "--destination excludes --to and --kafka-patience");
+    }
     if (kafkaConfig != null && !toKafka()) {
       throw new ParameterException(
           spec.commandLine(), "--kafka-config needs --to kafka://HOST:PORT/TOPIC");
@@ -148,7 +172,9 @@ public final class FeedCommand implements Callable<Integer> {
       FeedSpec feed = feed();
       Function<Feed, HlcTimestamp> end = end();
       String to = sink;
-      if (to == null) {
+      if (destination != null) {
+        submit(client, destination);
+      } else if (to == null) {
         print(client, feed, end);
       } else if (to.contains("://")) {
         produce(client, feed, end, to);
@@ -206,17 +232,12 @@ public final class FeedCommand implements Callable<Integer> {
       Optional<FeedBatch> next = feed.next();
       while (next.isPresent()) {
         FeedBatch batch = next.get();
-        batch
-            .events()
-            .forEach(event -> {
-              if (json) {
-                terminal.data().println(Printer.json(FeedLines.json(event)));
-              } else {
-                terminal.out().println(ControlCharacters.oneLine(FeedLines.text(event)));
-              }
-            });
-        if (json && batch.resolved().isPresent()) {
-          terminal.data().println(Printer.json(FeedLines.json(batch.resolved().get(), batch)));
+        if (json) {
+          FollowResponse message = FeedBatches.message(batch);
+          message.getEventsList().forEach(event -> terminal.data().println(FeedLines.change(event)));
+          batch.resolved().ifPresent(_ -> terminal.data().println(FeedLines.resolved(message)));
+        } else {
+          batch.events().forEach(event -> terminal.out().println(ControlCharacters.oneLine(FeedBatches.text(event))));
         }
         printer.end();
         if (isOver(batch, end.apply(feed))) {
@@ -241,8 +262,7 @@ public final class FeedCommand implements Callable<Integer> {
             new SinkProtection(
                 client, to.toRealPath() + fingerprint(spec), terminal.err()::println);
         Feed feed = client.feed(kept.position().isEmpty() ? spec : spec.from(kept.position()))) {
-      new FeedSegmenter(kept, fileTime, protection::committed)
-          .run(feed, batch -> isOver(batch, end.apply(feed)));
+      FeedBatches.deliver(feed, new FeedSegmenter(kept, fileTime), batch -> isOver(batch, end.apply(feed)), protection::committed);
     }
   }
 
@@ -270,21 +290,49 @@ public final class FeedCommand implements Callable<Integer> {
     }
   }
 
-  /// Distinguishes the protected timestamps of feeds that write to sinks with the same name on
-  /// different machines.
+  /// Has the cluster run the feed as a job.
+  private void submit(HalcyonClient client, String to) {
+    int slash = to.indexOf('/');
+    List<String> options = new ArrayList<>();
+    options.add("initial_scan = " + initialScan);
+    options.add("before = " + before);
+    options.add("from = " + literal(from));
+    options.add("resolved = " + literal(DurationText.format(progress)));
+    if (spec.commandLine().getParseResult().hasMatchedOption("--file-time")) {
+      options.add("file_time = " + literal(DurationText.format(fileTime)));
+    }
+    if (until != null) {
+      options.add("until = " + literal(until));
+    }
+    String statement =
+        "CREATE FEED FOR%s%s TO %s %s WITH (%s)"
+            .formatted(
+                list(" TABLE ", tables, table -> QuotedName.joined(QuotedName.parts(table))),
+                list(" KEYS ", prefixes, prefix -> literal("\\x" + HexFormat.of().formatHex(prefix.getBytes(StandardCharsets.UTF_8)))),
+                QuotedName.of(slash < 0 ? to : to.substring(0, slash)),
+                literal(slash < 0 ? "" : to.substring(slash + 1)),
+                String.join(", ", options));
+    SqlRow job = client.sql().withoutDeadline().query(statement).getFirst();
+    int id = job.getInt("job_id");
+    String status = job.getString("status");
+    new Printer(terminal, connection.format())
+        .single(Row.of("job", id).with("status", status), "job %d: %s".formatted(id, status));
+  }
+
+  private static String list(String keyword, List<String> items, Function<String, String> sql) {
+    return items.isEmpty() ? "" : items.stream().map(sql).collect(Collectors.joining(", ", keyword, ""));
+  }
+
+  private static String literal(String text) {
+    return "'" + text.replace("'", "''") + "'";
+  }
+
   private static String fingerprint(FeedSpec spec) {
-    return " #%08x".formatted(follows(spec).hashCode());
+    return FeedLines.fingerprint(follows(spec));
   }
 
   private static String follows(FeedSpec spec) {
-    Row keys = new Row();
-    return Printer.json(
-        keys.with("tables", spec.tables())
-            .with(
-                "prefixes",
-                spec.keyPrefixes().stream()
-                    .map(prefix -> new String(prefix, StandardCharsets.UTF_8))
-                    .toList())
-            .with("before", spec.before()));
+    return FeedLines.follows(
+        spec.tables(), spec.keyPrefixes().stream().map(ByteString::copyFrom).toList(), spec.before());
   }
 }

@@ -8,6 +8,9 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.load.Backoff;
+import io.halcyon.router.feed.sink.FeedSegmenter;
+import io.halcyon.router.feed.sink.FeedSink;
+import io.halcyon.router.feed.sink.SinkBlockedException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -28,12 +31,6 @@ final class RetryingDelivery {
   private static final Logger log = LoggerFactory.getLogger(RetryingDelivery.class);
   private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(30));
 
-  /// Opens the sink.
-  interface Opener {
-    /// @param again whether this attempt is a retry
-    FeedSink open(boolean again) throws IOException;
-  }
-
   /// The retry limits.
   ///
   /// @param patience how long to retry, from the first failure after the last progress
@@ -42,7 +39,7 @@ final class RetryingDelivery {
   record Limits(Duration patience, boolean awaitsOperator) {}
 
   private final HalcyonClient client;
-  private final Opener sinks;
+  private final FeedSink.Opener sinks;
   private final SinkProtection protection;
   private final Limits limits;
   private final Consumer<String> messages;
@@ -56,7 +53,7 @@ final class RetryingDelivery {
   /// @param messages receives messages for the operator
   RetryingDelivery(
       HalcyonClient client,
-      Opener sinks,
+      FeedSink.Opener sinks,
       SinkProtection protection,
       Limits limits,
       Consumer<String> messages) {
@@ -119,8 +116,7 @@ final class RetryingDelivery {
           }
         };
     try (Feed feed = client.feed(from)) {
-      new FeedSegmenter(sink, from.progress(), committed)
-          .run(feed, batch -> isOver.test(feed, batch));
+      FeedBatches.deliver(feed, new FeedSegmenter(sink, from.progress()), batch -> isOver.test(feed, batch), committed);
     }
   }
 
@@ -128,6 +124,9 @@ final class RetryingDelivery {
   ///
   /// @throws IOException if the failure must not be retried, or the retry timeout has expired
   private void await(SinkBlockedException failure) throws IOException {
+    if (failure.reason() == SinkBlockedException.Reason.REFUSED) {
+      throw failure;
+    }
     long now = SystemClock.INSTANCE.monotonicNanos();
     if (blocked == null) {
       deadlineNanos = now + limits.patience().toNanos();

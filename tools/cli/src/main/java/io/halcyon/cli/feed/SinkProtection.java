@@ -5,7 +5,7 @@ import io.halcyon.client.HalcyonClient;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
-import java.time.Duration;
+import io.halcyon.router.feed.sink.FeedSink;
 import java.util.function.Consumer;
 
 /// Maintains a named protected timestamp at a sink's committed position, so that the feed can
@@ -14,9 +14,6 @@ import java.util.function.Consumer;
 ///
 /// Not thread-safe.
 final class SinkProtection implements AutoCloseable {
-  /// Updates are rate-limited, because each one changes the cluster state.
-  private static final long INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
-
   private final HalcyonClient client;
   private final String name;
   private final Consumer<String> messages;
@@ -37,7 +34,7 @@ final class SinkProtection implements AutoCloseable {
     ended = batch.ended();
     long now = SystemClock.INSTANCE.monotonicNanos();
     if (now - dueNanos >= 0) {
-      dueNanos = now + INTERVAL_NANOS;
+      dueNanos = now + FeedSink.PROTECTION_INTERVAL.toNanos();
       move();
     }
   }

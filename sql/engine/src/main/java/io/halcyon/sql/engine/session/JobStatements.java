@@ -7,7 +7,10 @@ import io.halcyon.sql.ast.MaintenanceStatement.StartJob;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.PredefinedRole;
+import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobKind;
@@ -80,7 +83,7 @@ record JobStatements(JobControl jobs, CurrentTransaction current) {
             start.destination(),
             start.path(),
             Objects.requireNonNullElse(start.database(), ""),
-            start.tables().stream().map(table -> QuotedName.joined(table.parts())).toList(),
+            start.tables().stream().map(table -> name(start, table.parts(), transaction.view(context))).toList(),
             start.prefixes(),
             options,
             Printer.print(start),
@@ -96,6 +99,28 @@ record JobStatements(JobControl jobs, CurrentTransaction current) {
       return result(start, id, report.job().state(), report.progress());
     }
     return result(start, id, Job.State.SUCCEEDED, jobs.await(id, current::isCancelled));
+  }
+
+  /// A feed resolves its names in the first database, with `public` as the search path. A name that
+  /// means the same there stays as it is written, because a sink knows its feed by the names.
+  private static String name(StartJob start, List<String> written, CatalogView view) {
+    if (start.action() != StartJob.Action.FEED) {
+      return QuotedName.joined(written);
+    }
+    DatabaseDescriptor database = view.snapshot().database();
+    if (written.size() > 2) {
+      return QuotedName.joined(written);
+    }
+    Relation found = view.find(written);
+    if (found == null) {
+      throw new SqlError(
+          SqlState.UNDEFINED_TABLE, "relation \"%s\" does not exist".formatted(String.join(".", written)));
+    }
+    String schema = view.snapshot().schemaName(found.schema());
+    if (database.id() != DatabaseDescriptor.FIRST_ID) {
+      return QuotedName.joined(List.of(database.name(), schema, found.name()));
+    }
+    return QuotedName.joined(schema.equals("public") ? written : List.of(schema, found.name()));
   }
 
   private static void requirePrivilege(StartJob start, PrivilegeChecker user) {

@@ -1,4 +1,4 @@
-package io.halcyon.cli.feed;
+package io.halcyon.router.feed.sink;
 
 import java.io.IOException;
 import java.util.List;
@@ -73,10 +73,12 @@ final class KafkaFailures {
                     + " java.io.tmpdir be a directory from which native libraries can be loaded")
                 .formatted(root)
             : root.getMessage();
-    return new IOException(
+    return new SinkBlockedException(
+        SinkBlockedException.Reason.REFUSED,
         ("cannot write to Kafka's topic %s (the same command resumes where this one "
                 + "ended): %s")
             .formatted(topic, problem),
+        "Kafka or its client refuses the request (%s)".formatted(root.getClass().getSimpleName()),
         failure);
   }
 
@@ -85,6 +87,7 @@ final class KafkaFailures {
         SinkBlockedException.Reason.UNAVAILABLE,
         "Kafka is unavailable for topic %s (%s)"
             .formatted(topic, causes(failure).getLast().getMessage()),
+        "Kafka is unavailable (%s)".formatted(causes(failure).getLast().getClass().getSimpleName()),
         failure);
   }
 
@@ -104,6 +107,8 @@ final class KafkaFailures {
         SinkBlockedException.Reason.TOO_LARGE,
         "the change of %s has %d bytes, which is larger than Kafka allows in topic %s (%s). %s"
             .formatted(key, record.bytes(), topic, refusal, remedy),
+        "a change has %d bytes: raise max.message.bytes of topic %s, or the client's limits"
+            .formatted(record.bytes(), topic),
         record.refusal());
   }
 }

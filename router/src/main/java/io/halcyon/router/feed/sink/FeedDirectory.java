@@ -1,10 +1,7 @@
-package io.halcyon.cli.feed;
+package io.halcyon.router.feed.sink;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.halcyon.cli.output.Printer;
-import io.halcyon.cli.output.RawJson;
-import io.halcyon.cli.output.Row;
 import io.halcyon.core.file.DurableFiles;
 import io.halcyon.core.file.StrictFiles;
 import java.io.IOException;
@@ -14,6 +11,8 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// A directory of files with a feed's lines, and the feed position after the last of them.
@@ -24,10 +23,15 @@ import org.jspecify.annotations.Nullable;
 /// even if a consumer removes files as soon as they appear.
 ///
 /// Owned by one thread; a lock keeps other processes out.
-final class FeedDirectory implements FeedSink {
+public final class FeedDirectory implements FeedSink {
   private static final String POSITION = "position.json";
+  private static final String LOCK = "lock";
   private static final String PART = ".part";
   private static final ObjectMapper JSON = new ObjectMapper();
+
+  /// The directories that this process has locked. Closing any channel of a file would release the
+  /// process's lock on it, so a second one is never opened.
+  private static final Set<Path> LOCKED = ConcurrentHashMap.newKeySet();
 
   private final Path directory;
   private final String follows;
@@ -36,6 +40,7 @@ final class FeedDirectory implements FeedSink {
   private long last;
   private @Nullable FileChannel open;
   private long bytes;
+  private boolean closed;
 
   private FeedDirectory(Path directory, String follows, FileChannel lock) {
     this.directory = directory;
@@ -47,25 +52,52 @@ final class FeedDirectory implements FeedSink {
   ///
   /// @param follows the feed's source, as JSON; a directory holds only one feed
   /// @throws IOException if another process writes there, or the directory holds another feed
-  static FeedDirectory open(Path directory, String follows) throws IOException {
+  public static FeedDirectory open(Path directory, String follows) throws IOException {
     Files.createDirectories(directory);
-    FileChannel lock =
-        FileChannel.open(
-            directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    Path real = directory.toRealPath();
+    if (!LOCKED.add(real)) {
+      throw inUse(directory);
+    }
+    FileChannel lock = null;
     boolean opened = false;
     try {
+      lock = FileChannel.open(real.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
       if (lock.tryLock() == null) {
-        throw new IOException("another process writes a feed to " + directory);
+        throw inUse(directory);
       }
-      FeedDirectory feed = new FeedDirectory(directory, follows, lock);
+      FeedDirectory feed = new FeedDirectory(real, follows, lock);
       feed.recover();
       opened = true;
       return feed;
     } finally {
       if (!opened) {
-        lock.close();
+        unlock(real, lock);
       }
     }
+  }
+
+  private static IOException inUse(Path directory) {
+    return new IOException("another process writes a feed to " + directory);
+  }
+
+  private static void unlock(Path directory, @Nullable FileChannel lock) throws IOException {
+    try {
+      if (lock != null) {
+        lock.close();
+      }
+    } finally {
+      LOCKED.remove(directory);
+    }
+  }
+
+  /// Returns whether a directory is missing, is empty, or has been opened for a feed.
+  public static boolean mayOpen(Path directory) throws IOException {
+    return StrictFiles.list(directory).isEmpty() || StrictFiles.exists(directory.resolve(LOCK));
+  }
+
+  /// Returns whether a feed has committed to a directory.
+  public static boolean hasPosition(Path directory) throws IOException {
+    return StrictFiles.exists(directory.resolve(POSITION));
   }
 
   private void recover() throws IOException {
@@ -73,7 +105,7 @@ final class FeedDirectory implements FeedSink {
     if (StrictFiles.exists(known)) {
       JsonNode read = JSON.readTree(Files.readAllBytes(known));
       if (!read.path("follows").equals(JSON.readTree(follows))) {
-        throw new IOException(
+        throw new SinkMismatchException(
             "%s holds a feed of %s: use another directory for this feed"
                 .formatted(directory, read.path("follows")));
       }
@@ -101,14 +133,14 @@ final class FeedDirectory implements FeedSink {
   }
 
   @Override
-  public void write(Row line) throws IOException {
+  public void write(String line) throws IOException {
     FileChannel file = open;
     if (file == null) {
       file =
           FileChannel.open(part(last + 1), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
       open = file;
     }
-    byte[] text = (Printer.json(line) + "\n").getBytes(StandardCharsets.UTF_8);
+    byte[] text = (line + "\n").getBytes(StandardCharsets.UTF_8);
     write(file, text);
     bytes += text.length;
   }
@@ -131,9 +163,9 @@ final class FeedDirectory implements FeedSink {
       bytes = 0;
       last++;
     }
-    Row state = Row.of("follows", new RawJson(follows)).with("position", behind).with("file", last);
+    JsonNode state = FeedLines.state(follows, behind).put("file", last);
     DurableFiles.write(
-        directory.resolve(POSITION), (Printer.json(state) + "\n").getBytes(StandardCharsets.UTF_8));
+        directory.resolve(POSITION), (state + "\n").getBytes(StandardCharsets.UTF_8));
     position = behind;
     if (file != null) {
       publish(last);
@@ -155,10 +187,17 @@ final class FeedDirectory implements FeedSink {
   /// Leaves an unrecorded file for the next process to clean up.
   @Override
   public void close() throws IOException {
-    FileChannel file = open;
-    if (file != null) {
-      file.close();
+    if (closed) {
+      return;
     }
-    lock.close();
+    closed = true;
+    FileChannel file = open;
+    try {
+      if (file != null) {
+        file.close();
+      }
+    } finally {
+      unlock(directory, lock);
+    }
   }
 }

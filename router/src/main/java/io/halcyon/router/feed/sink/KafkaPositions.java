@@ -1,12 +1,9 @@
-package io.halcyon.cli.feed;
+package io.halcyon.router.feed.sink;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.halcyon.cli.output.Printer;
-import io.halcyon.cli.output.RawJson;
-import io.halcyon.cli.output.Row;
 import io.halcyon.core.hlc.SystemClock;
 import java.io.IOException;
 import java.time.Duration;
@@ -74,7 +71,7 @@ final class KafkaPositions {
     }
     JsonNode last = JSON.readTree(lastBefore(end, settings));
     if (!last.isMissingNode() && !last.path("follows").equals(JSON.readTree(follows))) {
-      throw new IOException(
+      throw new SinkMismatchException(
           "%s holds a feed of %s: use another topic for this feed"
               .formatted(topic, last.path("follows")));
     }
@@ -123,7 +120,7 @@ final class KafkaPositions {
         }
       }
       if (last.isEmpty() && expired) {
-        throw new IOException(
+        throw new SinkMismatchException(
             own.topic()
                 + " has lost the feed's position; it needs cleanup.policy=compact. Delete it to "
                 + "start over");
@@ -134,8 +131,8 @@ final class KafkaPositions {
 
   /// Returns the record that stores a new position.
   ProducerRecord<byte[], byte[]> at(String position) {
-    Row state = Row.of("follows", new RawJson(follows)).with("position", position);
+    String state = FeedLines.state(follows, position).toString();
     return new ProducerRecord<>(
-        own.topic(), own.partition(), topic.getBytes(UTF_8), Printer.json(state).getBytes(UTF_8));
+        own.topic(), own.partition(), topic.getBytes(UTF_8), state.getBytes(UTF_8));
   }
 }

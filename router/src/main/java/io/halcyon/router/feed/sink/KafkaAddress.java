@@ -1,7 +1,7 @@
-package io.halcyon.cli.feed;
+package io.halcyon.router.feed.sink;
 
-import io.halcyon.cli.input.TextInput;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,18 +13,25 @@ import org.jspecify.annotations.Nullable;
 
 /// A sink address of the form `kafka://HOST:PORT[,HOST:PORT]/TOPIC`. This class does not depend on
 /// the Kafka client, which may be absent.
-record KafkaAddress(String brokers, String topic) {
-  static final String SCHEME = "kafka://";
+public record KafkaAddress(String brokers, String topic) {
+  public static final String SCHEME = "kafka://";
+  public static final String NO_CLIENT =
+      "Kafka's client is not a part of Halcyon: set HALCYON_CLASSPATH to a kafka-clients jar; each Kafka has one in libs/";
   private static final long CALL_MILLIS_MIN = 10_000;
   private static final long CALL_MILLIS_MAX = 60_000;
   private static final Pattern FORM =
       Pattern.compile(SCHEME + "([^/@]+:[0-9]+)/([A-Za-z0-9._-]{1,240})");
 
-  static Optional<KafkaAddress> parse(String typed) {
+  public static Optional<KafkaAddress> parse(String typed) {
     Matcher parts = FORM.matcher(typed);
     return parts.matches()
         ? Optional.of(new KafkaAddress(parts.group(1), parts.group(2)))
         : Optional.empty();
+  }
+
+  /// Returns whether Kafka's client is on the class path.
+  public static boolean hasClient() {
+    return KafkaAddress.class.getResource("/org/apache/kafka/clients/producer/KafkaProducer.class") != null;
   }
 
   /// Returns a factory that opens the topic for a feed with {@link KafkaSink#open}.
@@ -33,20 +40,17 @@ record KafkaAddress(String brokers, String topic) {
   /// @param config a properties file for the Kafka clients; null for none
   /// @param timeout the feed's retry timeout, which no single call should exceed by much
   /// @throws IOException if the Kafka client is absent, or the file cannot be read
-  RetryingDelivery.Opener opener(String follows, @Nullable Path config, Duration timeout)
+  public FeedSink.Opener opener(String follows, @Nullable Path config, Duration timeout)
       throws IOException {
-    if (KafkaAddress.class.getResource("/org/apache/kafka/clients/producer/KafkaProducer.class")
-        == null) {
-      throw new IOException(
-          "Kafka's client is not a part of Halcyon: set HALCYON_CLASSPATH to a kafka-clients jar; each Kafka has one in libs/");
+    if (!hasClient()) {
+      throw new IOException(NO_CLIENT);
     }
     Properties settings = new Properties();
     long callMillis = Math.clamp(timeout.toMillis(), CALL_MILLIS_MIN, CALL_MILLIS_MAX);
     settings.setProperty("max.block.ms", Long.toString(callMillis));
     if (config != null) {
-      try (var text = new TextInput(Files.newInputStream(config))) {
-        settings.load(text);
-      }
+      // An editor may have written a byte order mark.
+      settings.load(new StringReader(Files.readString(config).replaceFirst("^\uFEFF", "")));
     }
     settings.setProperty("bootstrap.servers", brokers);
     return again -> KafkaSink.open(topic, follows, settings, again);

@@ -1,10 +1,8 @@
-package io.halcyon.cli.feed;
+package io.halcyon.router.feed.sink;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.halcyon.cli.output.Printer;
-import io.halcyon.cli.output.Row;
-import io.halcyon.client.FeedEvent;
+import io.halcyon.proto.v1.FeedEvent;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -111,31 +109,31 @@ final class KafkaSink implements FeedSink {
 
   @Override
   public void write(FeedEvent event) throws IOException {
-    switch (event.operation()) {
-      case TRUNCATE, ALTER, DROP -> write(FeedLines.json(event));
+    switch (event.getOperation()) {
+      case TRUNCATE, ALTER, DROP -> write(FeedLines.change(event));
+      case OPERATION_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalArgumentException("an event of no kind");
       case READ, INSERT, UPDATE, DELETE -> {
         CRC32C hash = new CRC32C();
-        hash.update(event.key());
+        hash.update(event.getKey().asReadOnlyByteBuffer());
         send(
             (int) (hash.getValue() % partitions),
-            FeedLines.subject(new Row(), event),
-            FeedLines.json(event));
+            FeedLines.subject(event),
+            FeedLines.change(event));
       }
     }
   }
 
   @Override
-  public void write(Row line) throws IOException {
+  public void write(String line) throws IOException {
     for (int partition = 0; partition < partitions; partition++) {
-      send(partition, new Row(), line);
+      send(partition, "{}", line);
     }
   }
 
-  private void send(int partition, Row key, Row line) throws IOException {
-    String subject = Printer.json(key);
+  private void send(int partition, String subject, String line) throws IOException {
     var record =
         new ProducerRecord<>(
-            topic, partition, subject.getBytes(UTF_8), Printer.json(line).getBytes(UTF_8));
+            topic, partition, subject.getBytes(UTF_8), line.getBytes(UTF_8));
     long recordBytes = (long) record.key().length + record.value().length;
     bytes += recordBytes;
     try {

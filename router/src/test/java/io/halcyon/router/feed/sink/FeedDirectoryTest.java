@@ -1,9 +1,8 @@
-package io.halcyon.cli.feed;
+package io.halcyon.router.feed.sink;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.cli.output.Row;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,8 +16,8 @@ class FeedDirectoryTest {
 
   @TempDir Path directory;
 
-  private static Row line(String text) {
-    return Row.of("line", text);
+  private static String line(String text) {
+    return "{\"line\":\"" + text + "\"}";
   }
 
   private List<String> files() throws IOException {
