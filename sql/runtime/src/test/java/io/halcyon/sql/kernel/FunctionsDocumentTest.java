@@ -167,6 +167,8 @@ class FunctionsDocumentTest {
         .as("each function is in exactly one section")
         .isEqualTo(own.stream().map(Function::id).toList());
     Arrays.stream(Extension.values())
+        // Its built-in functions are internal, and its own page has the others.
+        .filter(extension -> extension != Extension.PG_CRON)
         .sorted(Comparator.comparing(Extension::sqlName))
         .forEach(extension ->
             sections.put(
