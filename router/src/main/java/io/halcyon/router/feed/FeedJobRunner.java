@@ -4,7 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
-import io.halcyon.proto.v1.HistoryChange;
+import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.v1.HistoryProtection;
 import io.halcyon.router.destination.Destination;
 import io.halcyon.router.destination.DestinationPath;
@@ -22,10 +22,13 @@ import io.halcyon.sql.engine.job.RunningJob;
 import io.halcyon.sql.engine.schemachange.JobControl;
 import io.halcyon.sql.error.SqlError;
 import java.io.IOException;
+import java.io.Reader;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -114,10 +117,21 @@ public final class FeedJobRunner implements JobRunner<FeedJobSpec> {
           FeedDirectory.open(Destinations.within(directory, to.name(), to.path()), definition.follows());
       case Destination.Kafka kafka ->
           new KafkaAddress(kafka.brokers(), kafka.topicPrefix() + to.path())
-              .opener(definition.follows(), kafka.properties(), KAFKA_CALL_TIMEOUT)
+              .opener(definition.follows(), settings(kafka), KAFKA_CALL_TIMEOUT)
               .open(true);
       case Destination.Bucket _ -> throw SqlError.unsupported("a feed to a bucket");
     };
+  }
+
+  private static Properties settings(Destination.Kafka kafka) throws IOException {
+    Properties settings = new Properties();
+    Path file = kafka.properties();
+    if (file != null) {
+      try (Reader text = Files.newBufferedReader(file)) {
+        settings.load(text);
+      }
+    }
+    return settings;
   }
 
   private boolean isProtected(FeedJobSpec.Definition definition) {

@@ -1,15 +1,11 @@
 package io.halcyon.router.feed.sink;
 
 import java.io.IOException;
-import java.io.StringReader;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /// A sink address of the form `kafka://HOST:PORT[,HOST:PORT]/TOPIC`. This class does not depend on
 /// the Kafka client, which may be absent.
@@ -37,10 +33,10 @@ public record KafkaAddress(String brokers, String topic) {
   /// Returns a factory that opens the topic for a feed with {@link KafkaSink#open}.
   ///
   /// @param follows the feed's definition, as JSON
-  /// @param config a properties file for the Kafka clients; null for none
+  /// @param config the properties of the Kafka clients
   /// @param timeout the feed's retry timeout, which no single call should exceed by much
-  /// @throws IOException if the Kafka client is absent, or the file cannot be read
-  public FeedSink.Opener opener(String follows, @Nullable Path config, Duration timeout)
+  /// @throws IOException if the Kafka client is absent
+  public FeedSink.Opener opener(String follows, Properties config, Duration timeout)
       throws IOException {
     if (!hasClient()) {
       throw new IOException(NO_CLIENT);
@@ -48,10 +44,7 @@ public record KafkaAddress(String brokers, String topic) {
     Properties settings = new Properties();
     long callMillis = Math.clamp(timeout.toMillis(), CALL_MILLIS_MIN, CALL_MILLIS_MAX);
     settings.setProperty("max.block.ms", Long.toString(callMillis));
-    if (config != null) {
-      // An editor may have written a byte order mark.
-      settings.load(new StringReader(Files.readString(config).replaceFirst("^\uFEFF", "")));
-    }
+    settings.putAll(config);
     settings.setProperty("bootstrap.servers", brokers);
     return again -> KafkaSink.open(topic, follows, settings, again);
   }

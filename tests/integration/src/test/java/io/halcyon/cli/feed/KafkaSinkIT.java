@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.TransactionState;
@@ -56,7 +57,7 @@ class KafkaSinkIT {
 
   private static FeedSink open(String topic, String follows) throws IOException {
     return new KafkaAddress(kafka.address(), topic)
-        .opener(follows, null, Duration.ofMinutes(1))
+        .opener(follows, new Properties(), Duration.ofMinutes(1))
         .open(false);
   }
 
@@ -190,8 +191,9 @@ class KafkaSinkIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"gzip", "lz4", "snappy", "zstd"})
-  void everyCompressionWorks(String type, @TempDir Path directory) throws Exception {
-    Path config = Files.writeString(directory.resolve("config"), "compression.type=" + type);
+  void everyCompressionWorks(String type) throws Exception {
+    Properties config = new Properties();
+    config.setProperty("compression.type", type);
     var opener =
         new KafkaAddress(kafka.address(), type).opener(FOLLOWS, config, Duration.ofMinutes(1));
     try (FeedSink sink = opener.open(false)) {

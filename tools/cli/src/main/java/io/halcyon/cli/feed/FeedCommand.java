@@ -3,6 +3,7 @@ package io.halcyon.cli.feed;
 import com.google.protobuf.ByteString;
 import io.halcyon.cli.connection.RouterOptions;
 import io.halcyon.cli.connection.Timestamps;
+import io.halcyon.cli.input.TextInput;
 import io.halcyon.cli.output.ControlCharacters;
 import io.halcyon.cli.output.OutputFormat;
 import io.halcyon.cli.output.Printer;
@@ -26,12 +27,14 @@ import io.halcyon.router.feed.sink.KafkaAddress;
 import io.halcyon.sql.lexer.QuotedName;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -282,12 +285,22 @@ public final class FeedCommand implements Callable<Integer> {
         new SinkProtection(client, to + fingerprint(feed), terminal.err()::println)) {
       new RetryingDelivery(
               client,
-              kafka.opener(follows(feed), kafkaConfig, kafkaTimeout),
+              kafka.opener(follows(feed), kafkaSettings(), kafkaTimeout),
               protection,
               new RetryingDelivery.Limits(kafkaTimeout, until == null),
               terminal.err()::println)
           .run(feed, (opened, batch) -> isOver(batch, end.apply(opened)));
     }
+  }
+
+  private Properties kafkaSettings() throws IOException {
+    Properties settings = new Properties();
+    if (kafkaConfig != null) {
+      try (var text = new TextInput(Files.newInputStream(kafkaConfig))) {
+        settings.load(text);
+      }
+    }
+    return settings;
   }
 
   /// Has the cluster run the feed as a job.

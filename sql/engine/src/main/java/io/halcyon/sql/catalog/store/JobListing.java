@@ -13,7 +13,5 @@ public interface JobListing {
   record Destination(String name, String kind, boolean encrypted) {}
 
   /// Returns this router's destinations.
-  default List<Destination> destinations() {
-    return List.of();
-  }
+  List<Destination> destinations();
 }

@@ -3,6 +3,7 @@ package io.halcyon.sql.engine.job;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.MaintenanceStatement.StartJob;
 import io.halcyon.sql.catalog.store.Job;
+import io.halcyon.sql.catalog.store.JobProgress;
 import io.halcyon.sql.error.SqlError;
 import java.util.List;
 import java.util.Locale;
@@ -34,6 +35,11 @@ public record JobRequest(
   public interface Starter {
     /// Returns the job's id, which may be that of an equal job that has not ended.
     int start(JobRequest request);
+
+    /// Returns what to tell the session that has waited for a job to succeed.
+    default List<String> notices(JobProgress result) {
+      return List.of();
+    }
   }
 
   public JobRequest {

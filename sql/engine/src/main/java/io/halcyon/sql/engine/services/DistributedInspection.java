@@ -118,6 +118,11 @@ record DistributedInspection(
   }
 
   @Override
+  public List<JobListing.Destination> destinations() {
+    return jobControl.runners().destinations();
+  }
+
+  @Override
   public List<AdvisoryLockStore.Granted> advisoryLocks(
       Predicate<AdvisoryLockStore.Granted> wanted) {
     return storage.readSnapshot(snapshot -> AdvisoryLockStore.granted(snapshot, wanted));

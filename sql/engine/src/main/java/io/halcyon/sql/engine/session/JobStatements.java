@@ -92,13 +92,18 @@ record JobStatements(JobControl jobs, CurrentTransaction current) {
             user.isSuperuser());
     // The job has transactions of its own, and a restore waits for those that use the catalog.
     current.discard();
-    int id = jobs.runners().starter(start.action()).start(request);
+    JobRequest.Starter starter = jobs.runners().starter(start.action());
+    int id = starter.start(request);
     JobReport report = Objects.requireNonNull(jobs.report(id));
     JobTask task = Objects.requireNonNull(report.job().task());
     if (detached || task.lifetime() == JobKind.Lifetime.CONTINUOUS) {
       return result(start, id, report.job().state(), report.progress());
     }
-    return result(start, id, Job.State.SUCCEEDED, jobs.await(id, current::isCancelled));
+    JobProgress last = jobs.await(id, current::isCancelled);
+    for (String notice : starter.notices(last)) {
+      context.services().notices().send(new SqlError(SqlState.SUCCESSFUL_COMPLETION, notice));
+    }
+    return result(start, id, Job.State.SUCCEEDED, last);
   }
 
   /// A feed resolves its names in the first database, with `public` as the search path. A name that
