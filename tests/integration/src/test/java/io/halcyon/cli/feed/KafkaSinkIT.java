@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.cli.HalcyonCommand;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.core.testing.Eventually;
+import io.halcyon.router.destination.DestinationsConfig;
 import io.halcyon.router.feed.sink.FeedSink;
 import io.halcyon.router.feed.sink.KafkaAddress;
 import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.HalcyonTest;
 import io.halcyon.testkit.WithSpreadTables;
 import java.io.ByteArrayOutputStream;
@@ -21,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -187,6 +190,32 @@ class KafkaSinkIT {
     assertThat(kafka.transaction("halcyon-feed-closed"))
         .isIn(TransactionState.PREPARE_ABORT, TransactionState.COMPLETE_ABORT);
     assertThat(kafka.committed("closed")).isEmpty();
+  }
+
+  @Test
+  void aJobWritesEachChangeOnceAcrossAnOutageAndARouterRestart(@TempDir Path directory) throws Exception {
+    Path settings = Files.writeString(directory.resolve("client"), "compression.type=gzip");
+    var destinations =
+        new DestinationsConfig(
+            Map.of("events", "kafka://" + kafka.address() + "/shop."),
+            Map.of("events", settings.toString()), Map.of(), Map.of(), Map.of());
+    try (EmbeddedCluster own = Halcyon.cluster(1).routerSettings(usual -> usual.withDestinations(destinations)).start()) {
+      var sql = own.client().sql();
+      sql.update("CREATE TABLE jobbed (id int PRIMARY KEY)");
+      sql.update("INSERT INTO jobbed VALUES (1)");
+      var _ = sql.query("CREATE FEED FOR TABLE jobbed TO events 'jobbed' WITH (initial_scan, resolved = '100ms')");
+      Eventually.holds("the scan", () -> !sql.query("SELECT FROM halcyon_jobs WHERE rows_done = 1").isEmpty());
+      sql.update("INSERT INTO jobbed VALUES (2)");
+      kafka.restart();
+      sql.update("INSERT INTO jobbed VALUES (3)");
+      own.stopRouter();
+      own.startRouter();
+      own.awaitReady(Duration.ofMinutes(1));
+      sql.update("INSERT INTO jobbed VALUES (4)");
+
+      Eventually.holds("the last row", () -> ids("shop.jobbed").contains("4"));
+      assertThat(ids("shop.jobbed")).containsExactlyInAnyOrder("1", "2", "3", "4");
+    }
   }
 
   @ParameterizedTest

@@ -1,0 +1,4 @@
+@NullMarked
+package io.halcyon.router.destination;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.halcyon.router.feed.sink;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,298 @@
+package io.halcyon.cli.feed;
+
+import static io.halcyon.testkit.Jdbc.failsWith;
+import static io.halcyon.testkit.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.core.testing.Eventually;
+import io.halcyon.proto.v1.HistoryProtection;
+import io.halcyon.router.ListenConfig;
+import io.halcyon.router.Router;
+import io.halcyon.router.RouterConfig;
+import io.halcyon.router.destination.DestinationsConfig;
+import io.halcyon.router.feed.sink.FeedDirectory;
+import io.halcyon.router.feed.sink.FeedLines;
+import io.halcyon.router.sql.SqlConfig;
+import io.halcyon.integration.ClusterStates;
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Feeds that the cluster runs as jobs, to a directory. `KafkaSinkIT` has those to Kafka.
+class FeedJobsIT {
+  private static final String QUICK = "resolved = '50ms', file_time = '50ms'";
+
+  private static Path files;
+  private static EmbeddedCluster cluster;
+  private static Connection sql;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
+    files = directory;
+    cluster = Halcyon.cluster(1).shards(2).routerSettings(usual -> with(usual, directory)).start();
+    sql = Jdbc.connect(cluster);
+  }
+
+  @AfterAll
+  static void stop() throws SQLException {
+    sql.close();
+    cluster.close();
+  }
+
+  private static RouterConfig with(RouterConfig config, Path directory) {
+    SqlConfig usual = config.sql();
+    return config
+        .withDestinations(DestinationsConfig.of(Map.of("files", directory.toString())))
+        .withSql(new SqlConfig(usual.sessionsMax(), usual.statementBytesMax(), usual.memoryBytesMax(), null, usual.spillBytesMax(), usual.catalogLease(), Duration.ofSeconds(4), usual.statistics(), usual.defaultIsolation(), usual.spread(), usual.replication()));
+  }
+
+  private static Router router(Path directory) throws IOException {
+    Router router = Router.start(
+        with(RouterConfig.DEFAULT, directory)
+            .withContacts(List.of("127.0.0.1:" + cluster.ports().nodes().getFirst().rpc()))
+            .withListen(new ListenConfig("127.0.0.1", 0, 0, 0)));
+    Eventually.holds("the router is ready", router::ready);
+    return router;
+  }
+
+  private static String table(String name) throws SQLException {
+    run(sql, "create table %s (id int primary key, v text)".formatted(name));
+    return "create feed for table %s to files '%1$s' with (%s)".formatted(name, QUICK);
+  }
+
+  private static String start(Connection session, String statement) throws SQLException {
+    return Jdbc.firstColumn(session, statement).getFirst();
+  }
+
+  private static void insert(String table, int first, int last) throws SQLException {
+    run(sql, "insert into %s (id) select generate_series(%d, %d)".formatted(table, first, last));
+  }
+
+  private static List<String> lines(String folder) throws IOException {
+    List<String> lines = new ArrayList<>();
+    if (Files.exists(files.resolve(folder))) {
+      try (Stream<Path> all = Files.list(files.resolve(folder))) {
+        for (Path file : all.filter(each -> each.toString().endsWith(".jsonl")).sorted().toList()) {
+          lines.addAll(Files.readAllLines(file));
+        }
+      }
+    }
+    return lines.stream().filter(line -> line.startsWith("{\"op\"")).toList();
+  }
+
+  /// Waits for the row with the last id, and then expects each id up to it once.
+  private static void awaitEachOnce(String folder, int last) throws IOException {
+    Eventually.holds("row " + last, () -> ids(folder).contains(last));
+    Eventually.holds(last + " rows", () -> ids(folder).size() >= last);
+    assertThat(ids(folder).stream().sorted()).containsExactlyElementsOf(IntStream.rangeClosed(1, last).boxed().toList());
+  }
+
+  private static List<Integer> ids(String folder) throws IOException {
+    return lines(folder).stream()
+        .filter(line -> line.contains("\"key\""))
+        .map(line -> Integer.valueOf(line.replaceFirst(".*?\"id\":(\\d+).*", "$1")))
+        .toList();
+  }
+
+  private static void await(String job, String columns, String expected) throws SQLException {
+    String query = "select %s from halcyon_jobs where job_id = %s".formatted(columns, job);
+    Eventually.isEqualTo(query, () -> rows(sql, query, ","), List.of(expected));
+  }
+
+  private static void cancel(String job) throws SQLException {
+    run(sql, "cancel job " + job);
+    await(job, "status", "canceled");
+  }
+
+  private static boolean isProtected(String folder) {
+    return ClusterStates.state(cluster).getHistory().getProtectionsList().stream()
+        .map(HistoryProtection::getName)
+        .anyMatch(name -> name.startsWith("feed job files/" + folder + " "));
+  }
+
+  @Test
+  void eachChangeIsWrittenOnceAcrossAPauseAndTheLossOfARouter() throws Exception {
+    String statement = table("moved").replace("with (", "with (initial_scan, ");
+    insert("moved", 1, 3000);
+    String job;
+    try (Router first = router(files); Connection session = Jdbc.connect(first.postgresAddress())) {
+      job = start(session, statement);
+      assertThat(start(sql, statement)).isEqualTo(job);
+      failsWith("42710", () -> run(sql, statement.replace("initial_scan", "before")));
+      awaitEachOnce("moved", 3000);
+      insert("moved", 3001, 3100);
+    }
+    insert("moved", 3101, 3200);
+    awaitEachOnce("moved", 3200);
+    await(job, "kind, target, status, resumed > 0, lag_seconds >= 0", "feed,files/moved,running,t,t");
+
+    run(sql, "pause job " + job);
+    String follows = FeedLines.follows(List.of("moved"), List.of(), false);
+    Eventually.holds("the directory is unlocked", () -> canOpen("moved", follows));
+    insert("moved", 3201, 3300);
+    assertThat(isProtected("moved")).isTrue();
+    assertThat(ids("moved")).hasSize(3200);
+    run(sql, "resume job " + job);
+    awaitEachOnce("moved", 3300);
+
+    cancel(job);
+    assertThat(isProtected("moved")).isFalse();
+    assertThat(files.resolve("moved")).isDirectoryNotContaining("glob:**.part");
+  }
+
+  private static boolean canOpen(String folder, String follows) {
+    try (var _ = FeedDirectory.open(files.resolve(folder), follows)) {
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  @Test
+  void theCommandAndAJobContinueEachOtherAndNeverWriteTogether() throws Exception {
+    String statement = table("shared");
+    String[] command = {"shared", "--initial-scan", "--until=now", "--resolved=50ms", "--to=" + files.resolve("shared")};
+    insert("shared", 1, 10);
+    FeedCommandIT.feed(cluster, command);
+    insert("shared", 11, 20);
+    String follows = FeedLines.follows(List.of("shared"), List.of(), false);
+    String job;
+    try (var _ = FeedDirectory.open(files.resolve("shared"), follows)) {
+      job = start(sql, statement);
+      await(job, "status, error like '%another process writes%'", "running,t");
+    }
+    awaitEachOnce("shared", 20);
+    assertThat(canOpen("shared", follows)).isFalse();
+    cancel(job);
+
+    insert("shared", 21, 30);
+    assertThat(FeedCommandIT.feed(cluster, "shared", "--until=now", "--resolved=50ms", "--destination=files/shared"))
+        .singleElement().asString().endsWith(": succeeded");
+    assertThat(ids("shared")).hasSize(30);
+    assertThat(isProtected("shared")).isTrue();
+    insert("shared", 31, 40);
+    FeedCommandIT.feed(cluster, command);
+    awaitEachOnce("shared", 40);
+    failsWith("55000", () -> run(sql, statement.replace("with (", "with (before, until = 'now', ")));
+  }
+
+  @Test
+  void aFeedHasItsCreatorsPrivilegesForAsLongAsItRuns() throws Exception {
+    List<String> endings = List.of(
+        "revoke select on p0 from r0",
+        "revoke usage on destination files from r1",
+        "alter table p2 enable row level security",
+        "drop owned by r3; drop role r3; create role r3; grant select on p3 to r3; grant usage on destination files to r3");
+    for (int i = 0; i < endings.size(); i++) {
+      String table = "p" + i;
+      String statement = table(table);
+      run(sql, "create role r%d; grant usage on destination files to r%1$d".formatted(i));
+      String job;
+      try (Connection session = Jdbc.connect(cluster)) {
+        run(session, "set role r" + i);
+        failsWith("42501", () -> run(session, statement));
+        run(sql, "grant select on p%d to r%1$d".formatted(i));
+        job = start(session, statement);
+      }
+      insert(table, 1, 5);
+      awaitEachOnce(table, 5);
+
+      run(sql, endings.get(i));
+      insert(table, 6, 10);
+
+      await(job, "status, error_code", "failed,42501");
+      assertThat(ids(table)).hasSize(5);
+      assertThat(isProtected(table)).isFalse();
+    }
+  }
+
+  @Test
+  void aFeedFollowsKeysAndLargeRowsAndEndsWithItsTables() throws Exception {
+    String job = start(sql, table("large"));
+    run(sql, "insert into large values (1, repeat('x', 16 << 20))");
+    run(sql, "alter table large rename to larger");
+    run(sql, "drop table larger");
+    await(job, "status, rows_done", "succeeded,3");
+    assertThat(lines("large").getFirst()).hasSizeGreaterThan(16 << 20);
+    assertThat(isProtected("large")).isFalse();
+
+    cluster.client().put("it's/a", "1");
+    FeedCommandIT.feed(cluster, "--prefix=it's/", "--initial-scan", "--until=now", "--destination=files/keys");
+    assertThat(lines("keys")).singleElement().asString().startsWith("{\"op\":\"read\",\"key\":\"it's/a\",\"after\":\"1\"");
+  }
+
+  @Test
+  void aDirectoryThatARouterDoesNotShareIsRefusedAndThatRouterLeavesTheJobAlone(@TempDir Path own) throws Exception {
+    String statement = table("apart");
+    String job = start(sql, statement);
+    insert("apart", 1, 5);
+    awaitEachOnce("apart", 5);
+    try (Router late = router(own); Connection session = Jdbc.connect(late.postgresAddress())) {
+      String second = "create feed for table apart to files 'second' with (until = 'now')";
+      failsWith("55000", () -> run(session, second));
+      sql.close();
+      cluster.stopRouter();
+      try {
+        sql = session;
+        await(job, "status, error like '%does not share%'", "running,t");
+        insert("apart", 6, 10);
+      } finally {
+        cluster.startRouter();
+        cluster.awaitReady(Duration.ofMinutes(1));
+        sql = Jdbc.connect(cluster);
+      }
+      awaitEachOnce("apart", 10);
+      assertThat(own.resolve("apart")).doesNotExist();
+    }
+    cancel(job);
+  }
+
+  @Test
+  void aFeedFailsRatherThanStartOverInAnEmptiedDirectory() throws Exception {
+    String job = start(sql, table("emptied"));
+    await(job, "high_water is not null", "t");
+    run(sql, "pause job " + job);
+    String follows = FeedLines.follows(List.of("emptied"), List.of(), false);
+    Eventually.holds("the directory is unlocked", () -> canOpen("emptied", follows));
+    Files.delete(files.resolve("emptied/position.json"));
+
+    run(sql, "resume job " + job);
+
+    await(job, "status, error", "failed,files/emptied has lost the feed's position");
+  }
+
+  @Test
+  void aBadStatementStartsNoJob() throws Exception {
+    run(sql, "create table bad (id int primary key); create view seen as table bad");
+    Files.writeString(Files.createDirectory(files.resolve("backup")).resolve("MANIFEST.json"), "{}");
+    Map.of(
+            "table bad to nowhere 'x'", "42704",
+            "table missing to files 'x'", "42P01",
+            "table seen to files 'x'", "42809",
+            "table bad to files", "22023",
+            "table bad to files '../x'", "22023",
+            "table bad to files 'backup'", "22023",
+            "table bad to files 'x' with (format = 'avro')", "22023",
+            "table bad to files 'x' with (resolved = '0s')", "22023",
+            "table bad to files 'x' with (from = 'nonsense')", "22023",
+            "table bad to files 'x' with (until = 'noon')", "22023")
+        .forEach((rest, state) -> failsWith(state, () -> run(sql, "create feed for " + rest)));
+    assertThat(files.resolve("x")).doesNotExist();
+  }
+}
