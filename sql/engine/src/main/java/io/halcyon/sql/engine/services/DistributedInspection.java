@@ -7,13 +7,16 @@ import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.PredefinedRole;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.catalog.store.AdvisoryLockListing;
 import io.halcyon.sql.catalog.store.AdvisoryLockStore;
 import io.halcyon.sql.catalog.store.ColocationListing;
 import io.halcyon.sql.catalog.store.JobListing;
 import io.halcyon.sql.catalog.store.JobReport;
+import io.halcyon.sql.catalog.store.ScheduleReport;
 import io.halcyon.sql.catalog.store.StatisticsCache;
+import io.halcyon.sql.catalog.store.StorageOrigin;
 import io.halcyon.sql.catalog.store.SubscriptionReport;
 import io.halcyon.sql.catalog.store.SubscriptionStore;
 import io.halcyon.sql.context.SessionClock;
@@ -23,6 +26,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.Storage;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reports on stored data, and lists the records of the cluster that system views show.
@@ -31,10 +35,12 @@ record DistributedInspection(
     Storage storage,
     StatisticsCache statisticsCache,
     JobControl jobControl,
+    Supplier<List<ScheduleReport>> scheduleReports,
     IndexCheck indexCheck,
     SessionClock clock)
     implements StorageInspection,
         JobListing,
+        ScheduleReport.Listing,
         ColocationListing,
         SubscriptionReport.Listing,
         AdvisoryLockListing {
@@ -77,6 +83,15 @@ record DistributedInspection(
   }
 
   @Override
+  public String origin(long sequence) {
+    storage.requireFinalized("scheduling");
+    if (statement.view().snapshot().find((int) sequence) instanceof SequenceDescriptor found) {
+      return StorageOrigin.of(storage, found);
+    }
+    throw new SqlError(SqlState.WRONG_OBJECT_TYPE, "OID %d is not a sequence".formatted(sequence));
+  }
+
+  @Override
   public void resetSubscriptionStatistics(@Nullable Long oid) {
     statement.requirePresent("pg_stat_reset_subscription_stats");
     SubscriptionStore.resetErrorCounts(
@@ -92,9 +107,19 @@ record DistributedInspection(
   }
 
   @Override
+  public List<ScheduleReport> schedules() {
+    return statement.privileges().isSuperuser() ? scheduleReports.get() : List.of();
+  }
+
+  @Override
   public List<JobReport> jobs(String user) {
     statement.requirePresent("access to jobs");
     return jobControl.reports(statement.privileges(), user);
+  }
+
+  @Override
+  public List<JobListing.Destination> destinations() {
+    return jobControl.runners().destinations();
   }
 
   @Override
