@@ -92,6 +92,13 @@ public final class StatementPreparer {
           Objects.requireNonNullElseGet(
               DatabaseFlagUpdate.prepare(update, declared, transaction.view(context), context),
               () -> dml(update));
+      case MaintenanceStatement.StartJob start ->
+          prepared(
+              start,
+              List.of(),
+              PreparedStatement.OfJob.STARTED,
+              true,
+              new PreparedStatement.OfJob(start));
       case DataStatement change -> dml(change);
       case TableStatement.CreateTableAs as when as.source() instanceof Query query ->
           tableAs(as, query);
