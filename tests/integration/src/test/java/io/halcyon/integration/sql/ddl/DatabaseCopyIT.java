@@ -24,6 +24,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -145,6 +146,7 @@ class DatabaseCopyIT {
   }
 
   @Test
+  @Tag("release")
   void aPausedCopyKeepsItsSnapshotAcrossSplitsDdlAndTheLossOfItsRouter() throws Exception {
     List<String> logged = rows(bank, "select count(*) from log");
     try (Router lost = Router.start(withShortLeases())) {
