@@ -27,11 +27,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Allocates sequence values. They are allocated outside the caller's transaction, so no caller
@@ -43,6 +46,7 @@ public final class Sequences {
   private static final int INDEX = 1;
   private static final TransactionRetries RETRIES = TransactionRetries.afterConflicts(50);
   private static final long POLL_MILLIS = 100;
+  private static final int CONCURRENT_READS_MAX = 16;
   private static final byte[] NO_MARK = {};
 
   /// The catalog has no temporary or uncommitted sequences, whose cached values are worth keeping
@@ -314,16 +318,20 @@ public final class Sequences {
     }
     List<byte[]> keys = Lists.map(sequences, each -> key(each.positionKey()));
     List<byte @Nullable []> then = snapshot.get(keys);
-    List<@Nullable SequenceState> exact = new ArrayList<>();
-    for (int i = 0; i < keys.size(); i++) {
-      exact.add(then.get(i) == null ? null : advanceAtLeader(sequences.get(i), 0));
-    }
+    List<Optional<SequenceState>> exact =
+        IntStream.range(0, keys.size())
+            .boxed()
+            .gather(
+                Gatherers.mapConcurrent(
+                    CONCURRENT_READS_MAX,
+                    i -> Optional.ofNullable(then.get(i)).map(_ -> advanceAtLeader(sequences.get(i), 0))))
+            .toList();
     List<byte @Nullable []> now = storage.readSnapshot(later -> later.get(keys));
     for (int i = 0; i < keys.size(); i++) {
       byte[] stored = then.get(i);
       if (stored != null) {
         SequenceDescriptor sequence = sequences.get(i);
-        SequenceState state = Arrays.equals(stored, now.get(i)) ? exact.get(i) : null;
+        SequenceState state = Arrays.equals(stored, now.get(i)) ? exact.get(i).orElse(null) : null;
         load.put(
             key(targets.applyAsInt(sequence.positionKey())),
             (state == null ? progression(sequence).state(stored) : state).toBytes());
