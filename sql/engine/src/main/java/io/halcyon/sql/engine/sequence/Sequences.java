@@ -324,7 +324,9 @@ public final class Sequences {
             .gather(
                 Gatherers.mapConcurrent(
                     CONCURRENT_READS_MAX,
-                    i -> Optional.ofNullable(then.get(i)).map(_ -> advanceAtLeader(sequences.get(i), 0))))
+                    i ->
+                        Optional.ofNullable(then.get(i))
+                            .map(_ -> advanceAtLeader(sequences.get(i), 0))))
             .toList();
     List<byte @Nullable []> now = storage.readSnapshot(later -> later.get(keys));
     for (int i = 0; i < keys.size(); i++) {
