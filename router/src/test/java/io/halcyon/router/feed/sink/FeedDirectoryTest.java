@@ -71,7 +71,7 @@ class FeedDirectoryTest {
     try (FeedDirectory feed = FeedDirectory.open(directory, FOLLOWS)) {
       feed.advance("1");
       assertThatThrownBy(() -> FeedDirectory.open(directory, FOLLOWS))
-          .isInstanceOf(java.nio.channels.OverlappingFileLockException.class);
+          .hasMessageStartingWith("another process writes");
     }
     assertThatThrownBy(() -> FeedDirectory.open(directory, "{\"tables\":[\"u\"]}"))
         .hasMessageContaining("holds a feed of {\"tables\":[\"t\"]}");

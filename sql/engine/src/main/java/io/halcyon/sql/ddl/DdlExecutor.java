@@ -14,6 +14,8 @@ import io.halcyon.sql.auth.role.RoleChanges;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
+import io.halcyon.sql.catalog.PredefinedRole;
+import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.alter.AlterTableExecutor;
@@ -151,12 +153,7 @@ public final class DdlExecutor {
   private String dispatch(Statement statement, boolean autocommit) {
     return switch (statement) {
       case RoleStatement.DropOwned owned -> new DropExecutor(editor).dropOwned(owned);
-      case RoleStatement.GrantDestinations grant -> {
-        // A router of the previous release would drop the grant with its next change of the role.
-        editor.storage().requireFinalized("a privilege on a destination");
-        yield new RoleChanges(editor.transaction(), editor.session()).run(grant);
-      }
-      case RoleStatement role -> new RoleChanges(editor.transaction(), editor.session()).run(role);
+      case RoleStatement role -> changeRoles(role);
       case TableStatement.CreateTable create -> new CreateTableExecutor(editor).create(create);
       case TableStatement.CreateIndex create ->
           new CreateIndexExecutor(editor).create(create, autocommit);
@@ -296,6 +293,18 @@ public final class DdlExecutor {
 
   /// Executes `VACUUM`. Garbage collection runs continuously, so this only checks that the tables
   /// exist.
+  private String changeRoles(RoleStatement statement) {
+    String tag = new RoleChanges(editor.transaction(), editor.session()).run(statement);
+    if (!editor.storage().isFinalized()) {
+      for (RoleDescriptor role : editor.transaction().snapshot().roles()) {
+        if (!role.destinations().isEmpty() || role.groups().contains(PredefinedRole.START_BACKUP.id)) {
+          editor.storage().requireFinalized("a privilege for backups or destinations");
+        }
+      }
+    }
+    return tag;
+  }
+
   private String vacuum(MaintenanceStatement.Vacuum vacuum) {
     for (MaintenanceStatement.Relation relation : vacuum.relations()) {
       if (!ObjectLookup.isSystemTable(editor.view(), relation.name())) {

@@ -84,6 +84,11 @@ public record JobRun(
     return new JobRun(until, positions, checkpoint, 0, null, drawn, progress);
   }
 
+  /// Returns the state in which an owner hands the job over, which is no setback.
+  public JobRun released() {
+    return new JobRun(0, positions, checkpoint, 0, trouble, drawn, progress);
+  }
+
   public JobRun interruptedBy(String problem) {
     return new JobRun(until, positions, checkpoint, setbacks, problem, drawn, progress);
   }

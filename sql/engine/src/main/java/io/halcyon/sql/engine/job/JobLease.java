@@ -310,7 +310,7 @@ public final class JobLease implements AutoCloseable {
   public synchronized void release() {
     close();
     storage.update(transaction ->
-        JobStore.putRun(transaction, readOwnedJob(transaction).id(), run.withoutSetbacks().leasedUntil(0)));
+        JobStore.putRun(transaction, readOwnedJob(transaction).id(), run.released()));
   }
 
   /// Marks the job as failed; its changes have no effect.

@@ -77,6 +77,11 @@ record JobStatements(JobControl jobs, CurrentTransaction current) {
     boolean detached = JobRequest.isOn(options, DETACHED);
     options.remove(DETACHED);
     RoleDescriptor role = user.role();
+    if (role == null && !user.isSuperuser()) {
+      // A job without a role is that of a trusted client.
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE, "role \"%s\" does not exist".formatted(context.user()));
+    }
     JobRequest request =
         new JobRequest(
             start.action(),
@@ -168,7 +173,7 @@ record JobStatements(JobControl jobs, CurrentTransaction current) {
   private static Rows result(StartJob start, int id, Job.State state, JobProgress progress) {
     long reached = progress.highWater();
     @Nullable Object[] values = {
-      (long) id,
+      id,
       state.name().toLowerCase(Locale.ROOT),
       progress.rows(),
       progress.bytes(),

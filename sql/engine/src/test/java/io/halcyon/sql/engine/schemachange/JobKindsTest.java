@@ -285,6 +285,7 @@ class JobKindsTest {
     storage.level = Finalization.BEFORE;
     assertThat(sql().sqlState("backup to files")).isEqualTo("55000");
     assertThat(sql().sqlState("grant usage on destination files to public")).isEqualTo("55000");
+    assertThat(sql().sqlState("create role ann in role pg_start_backup")).isEqualTo("55000");
     assertThatThrownBy(() -> submit(Lifetime.FINITE)).hasMessageContaining("finalized");
     assertThat(sql().run("show jobs")).isEmpty();
   }
@@ -322,6 +323,15 @@ class JobKindsTest {
     assertThat(as("ann").sqlState(feed)).isEqualTo("42501");
     sql().run("grant all on destination files to team; drop owned by team");
     assertThat(as("ann").sqlState(feed)).isEqualTo("42501");
+  }
+
+  @Test
+  void aSessionWhoseRoleWasDroppedIsNoTrustedClient() {
+    sql().run("create user ann; create table t (); grant usage on destination files to public");
+    EngineRunner ann = new EngineRunner(storage).as("ann");
+    sql().run("drop role ann");
+    assertThatThrownBy(() -> ann.run("create feed for keys '' to files 'x'"))
+        .hasMessage("role \"ann\" does not exist");
   }
 
   @Test
