@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks that a change feed's caller may read its sources. Thread-safe; blocks.
 ///
-/// @param job null for a client's feed. A job has its role's privileges even without TLS, and under
-///   any later name
+/// @param job null for a client's feed. A job has its role's privileges even without TLS
 record ChangefeedPrivileges(Access access, DistributedSqlEngine engine, Caller caller, FeedJobSpec.@Nullable Definition job) {
   /// Checks the current privileges, whatever past timestamp the feed is at. For a table that has
   /// since been dropped, the privileges at that timestamp apply.

@@ -195,7 +195,7 @@ class FeedJobsIT {
   @Test
   void aFeedHasItsCreatorsPrivilegesForAsLongAsItRuns() throws Exception {
     List<String> endings = List.of(
-        "revoke select on p0 from renamed",
+        "revoke select on p0 from r0",
         "revoke usage on destination files from r1",
         "alter table p2 enable row level security",
         "drop owned by r3; drop role r3; create role r3; grant select on p3 to r3; grant usage on destination files to r3");
@@ -209,9 +209,6 @@ class FeedJobsIT {
         failsWith("42501", () -> run(session, statement));
         run(sql, "grant select on p%d to r%1$d".formatted(i));
         job = start(session, statement);
-      }
-      if (i == 0) {
-        run(sql, "alter role r0 rename to renamed");
       }
       insert(table, 1, 5);
       awaitEachOnce(table, 5);

@@ -16,7 +16,8 @@ class BucketAccessTest {
       throws Exception {
     Path file = secrets.resolve("credentials");
     List<String> signatures = new CopyOnWriteArrayList<>();
-    try (FaultyBucket bucket = new FaultyBucket(objects)) {
+    FaultyBucket bucket = new FaultyBucket(objects);
+    try {
       bucket.behave(request -> {
         signatures.add(request.uri().getPath() + " " + request.headers().get("authorization"));
         return bucket.forward(request);
@@ -29,6 +30,8 @@ class BucketAccessTest {
           assertThat(signatures.getLast()).startsWith("/backups/a/" + id).contains("Credential=" + id + "/", "/eu-north-1/");
         }
       }
+    } finally {
+      bucket.stop();
     }
   }
 }

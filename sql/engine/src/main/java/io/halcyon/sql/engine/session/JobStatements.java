@@ -64,6 +64,12 @@ record JobStatements(JobControl jobs, CurrentTransaction current) {
 
   private Rows start(
       StartJob start, PrivilegeChecker user, EngineTransaction transaction, SessionContext context) {
+    if (user.role() == null && !user.isSuperuser()) {
+      // A job without a role is that of a trusted client.
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE, "role \"%s\" does not exist".formatted(context.user()));
+    }
+    requirePrivilege(start, user);
     if (!current.options().isAutocommit() || !current.options().isImplicit()) {
       // A rollback could not undo it.
       throw new SqlError(
@@ -71,17 +77,11 @@ record JobStatements(JobControl jobs, CurrentTransaction current) {
           start.tag() + " cannot run inside a transaction block or a function");
     }
     WriteAccess.require(transaction.mode(), start.tag());
-    requirePrivilege(start, user);
     jobs.requireFinalized(start.tag());
     Map<String, String> options = options(start);
     boolean detached = JobRequest.isOn(options, DETACHED);
     options.remove(DETACHED);
     RoleDescriptor role = user.role();
-    if (role == null && !user.isSuperuser()) {
-      // A job without a role is that of a trusted client.
-      throw new SqlError(
-          SqlState.INSUFFICIENT_PRIVILEGE, "role \"%s\" does not exist".formatted(context.user()));
-    }
     JobRequest request =
         new JobRequest(
             start.action(),
