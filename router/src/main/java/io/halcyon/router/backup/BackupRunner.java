@@ -118,7 +118,8 @@ final class BackupRunner implements JobRunner<BackupSpec> {
     execution.succeed(result);
   }
 
-  private static BackupSummary take(BackupSpec spec, SharedExecution execution, BackupDirectory place)
+  private static BackupSummary take(
+      BackupSpec spec, SharedExecution execution, BackupDirectory place)
       throws IOException, InterruptedException {
     Backups backups = new Backups(execution, execution.cluster());
     if (spec.mode() == BackupSpec.Mode.ROTATE) {
@@ -127,7 +128,11 @@ final class BackupRunner implements JobRunner<BackupSpec> {
     String base = spec.base();
     return backups.create(
         new BackupRun.Request(
-            place, spec.at(), base == null ? null : execution.root().at(base), spec.range(), spec.database()),
+            place,
+            spec.at(),
+            base == null ? null : execution.root().at(base),
+            spec.range(),
+            spec.database()),
         spec.schedule());
   }
 
@@ -184,7 +189,9 @@ final class BackupRunner implements JobRunner<BackupSpec> {
     Duration interval = Duration.ofMillis(spec.everyMillis());
     var settings =
         new ContinuousBackup.Settings(
-            interval, Duration.ofMillis(spec.fullEveryMillis()), Duration.ofMillis(spec.keepMillis()));
+            interval,
+            Duration.ofMillis(spec.fullEveryMillis()),
+            Duration.ofMillis(spec.keepMillis()));
     try (var backup =
         new ContinuousBackup(
             execution, execution.cluster(), new Archive(place), settings, new GapLog(job.id()))) {
@@ -217,12 +224,18 @@ final class BackupRunner implements JobRunner<BackupSpec> {
 
     @Override
     public void fullBackup(Manifest manifest) {
-      log.atInfo().addKeyValue("job", job).addKeyValue("at", manifest.moment()).log("full backup taken");
+      log.atInfo()
+          .addKeyValue("job", job)
+          .addKeyValue("at", manifest.moment())
+          .log("full backup taken");
     }
 
     @Override
     public void gap(String message) {
-      log.atError().addKeyValue("job", job).addKeyValue("problem", message).log("a continuous backup has a gap");
+      log.atError()
+          .addKeyValue("job", job)
+          .addKeyValue("problem", message)
+          .log("a continuous backup has a gap");
     }
   }
 
@@ -240,7 +253,9 @@ final class BackupRunner implements JobRunner<BackupSpec> {
         spec.newest()
             ? execution
                 .root()
-                .at(execution.once("newest", String.class, () -> execution.locate(NewestBackup.in(place))))
+                .at(
+                    execution.once(
+                        "newest", String.class, () -> execution.locate(NewestBackup.in(place))))
             : place;
     Function<RestoreRun.Result, JobResult> result =
         restored -> new JobResult(from.store().place(), null, restored, execution.bytesByRouter());

@@ -102,7 +102,8 @@ final class SharedExecution implements Execution<Loads>, RouterCluster.Fence {
     byte[] stored = PartStore.compress(value);
     update(transaction -> {
       if (store.decision(transaction, name).length > 0) {
-        throw new HalcyonException(new Failure.Unavailable("an earlier attempt has committed late"));
+        throw new HalcyonException(
+            new Failure.Unavailable("an earlier attempt has committed late"));
       }
       store.putDecision(transaction, name, stored);
     });
@@ -163,11 +164,13 @@ final class SharedExecution implements Execution<Loads>, RouterCluster.Fence {
     long reportAt = services.clock().monotonicNanos() + REPORT_EVERY.toNanos();
     for (long pause = POLL_MIN.toNanos(); ; pause = Math.min(2 * pause, POLL_MAX.toNanos())) {
       job.awaitRunning();
-      PartStore.Stage now = services.storage().<PartStore.@Nullable Stage>readSnapshot(store::stage);
+      PartStore.Stage now =
+          services.storage().<PartStore.@Nullable Stage>readSnapshot(store::stage);
       PartProblem problem = now == null ? null : now.problem();
       if (now != null && problem != null) {
         if (problem.kind() == PartProblem.Kind.TRANSIENT) {
-          update(transaction -> store.put(transaction, new PartStore.Stage(now.job(), now.task(), null)));
+          update(transaction ->
+              store.put(transaction, new PartStore.Stage(now.job(), now.task(), null)));
         }
         problem.raise();
       }
@@ -181,8 +184,10 @@ final class SharedExecution implements Execution<Loads>, RouterCluster.Fence {
       if (services.clock().monotonicNanos() - reportAt > 0) {
         reportAt = services.clock().monotonicNanos() + REPORT_EVERY.toNanos();
         JobProgress counts = read(this::counts);
-        Double fraction = recordsAtEnd == 0 ? null : Math.min(1, (double) counts.rows() / recordsAtEnd);
-        report(progress -> progress.withCounts(counts.rows(), counts.bytes()).withFraction(fraction));
+        Double fraction =
+            recordsAtEnd == 0 ? null : Math.min(1, (double) counts.rows() / recordsAtEnd);
+        report(
+            progress -> progress.withCounts(counts.rows(), counts.bytes()).withFraction(fraction));
       }
       LockSupport.parkNanos(pause);
       if (Thread.interrupted()) {
@@ -209,7 +214,8 @@ final class SharedExecution implements Execution<Loads>, RouterCluster.Fence {
   Map<String, Long> bytesByRouter() {
     return read(store::shares).stream()
         .collect(
-            Collectors.toMap(PartStore.Share::address, PartStore.Share::bytes, Long::sum, TreeMap::new));
+            Collectors.toMap(
+                PartStore.Share::address, PartStore.Share::bytes, Long::sum, TreeMap::new));
   }
 
   @Override
@@ -256,10 +262,11 @@ final class SharedExecution implements Execution<Loads>, RouterCluster.Fence {
   public void stopParts() {
     update(store::removeStage);
     workers.searchSoon();
-    while (read(snapshot ->
-        Lists.any(
-            store.parts(snapshot, services.groups()),
-            part -> part.mayWriteAt(snapshot.readTimestamp())))) {
+    while (read(
+        snapshot ->
+            Lists.any(
+                store.parts(snapshot, services.groups()),
+                part -> part.mayWriteAt(snapshot.readTimestamp())))) {
       job.sleep(POLL_MAX);
       if (job.mustStop()) {
         throw new RunningJob.Stopped();
@@ -293,7 +300,8 @@ final class SharedExecution implements Execution<Loads>, RouterCluster.Fence {
 
   /// Abandons storage ids, whose keys the routers then remove.
   void abandon(Collection<Integer> shadows) {
-    for (List<Integer> some : shadows.stream().gather(Gatherers.windowFixed(PrefixScan.PAGE)).toList()) {
+    for (List<Integer> some :
+        shadows.stream().gather(Gatherers.windowFixed(PrefixScan.PAGE)).toList()) {
       update(transaction -> {
         for (int shadow : some) {
           var _ =
@@ -322,7 +330,10 @@ final class SharedExecution implements Execution<Loads>, RouterCluster.Fence {
     JobResult outcome = Objects.requireNonNull(result);
     job.succeedIn(
         transaction,
-        counts(transaction).withFraction(1.0).withHighWater(outcome.timestamp()).withCheckpoint(outcome));
+        counts(transaction)
+            .withFraction(1.0)
+            .withHighWater(outcome.timestamp())
+            .withCheckpoint(outcome));
     store.removeDecisionsAndShares(transaction);
   }
 
@@ -341,10 +352,12 @@ final class SharedExecution implements Execution<Loads>, RouterCluster.Fence {
   }
 
   private <R> R transact(Function<StorageTransaction, R> work) {
-    return services.jobs().transact(transaction -> {
-      job.fence(transaction);
-      return work.apply(transaction);
-    });
+    return services
+        .jobs()
+        .transact(transaction -> {
+          job.fence(transaction);
+          return work.apply(transaction);
+        });
   }
 
   private void update(Consumer<StorageTransaction> work) {

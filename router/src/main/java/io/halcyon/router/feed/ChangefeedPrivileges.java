@@ -18,7 +18,11 @@ import org.jspecify.annotations.Nullable;
 /// Checks that a change feed's caller may read its sources. Thread-safe; blocks.
 ///
 /// @param job null for a client's feed. A job has its role's privileges even without TLS
-record ChangefeedPrivileges(Access access, DistributedSqlEngine engine, Caller caller, FeedJobSpec.@Nullable Definition job) {
+record ChangefeedPrivileges(
+    Access access,
+    DistributedSqlEngine engine,
+    Caller caller,
+    FeedJobSpec.@Nullable Definition job) {
   /// Checks the current privileges, whatever past timestamp the feed is at. For a table that has
   /// since been dropped, the privileges at that timestamp apply.
   ///
@@ -77,7 +81,8 @@ record ChangefeedPrivileges(Access access, DistributedSqlEngine engine, Caller c
       return PrivilegeChecker.of(catalog, caller.name());
     }
     if (!(catalog.find(job.role()) instanceof RoleDescriptor role)) {
-      throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "the role that created the feed does not exist");
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE, "the role that created the feed does not exist");
     }
     return PrivilegeChecker.of(catalog, role.name());
   }

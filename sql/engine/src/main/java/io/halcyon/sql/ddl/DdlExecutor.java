@@ -297,7 +297,8 @@ public final class DdlExecutor {
     String tag = new RoleChanges(editor.transaction(), editor.session()).run(statement);
     if (!editor.storage().isFinalized()) {
       for (RoleDescriptor role : editor.transaction().snapshot().roles()) {
-        if (!role.destinations().isEmpty() || role.groups().contains(PredefinedRole.START_BACKUP.id)) {
+        if (!role.destinations().isEmpty()
+            || role.groups().contains(PredefinedRole.START_BACKUP.id)) {
           editor.storage().requireFinalized("a privilege for backups or destinations");
         }
       }

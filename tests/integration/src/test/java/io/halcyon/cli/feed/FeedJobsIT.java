@@ -6,6 +6,7 @@ import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.testing.Eventually;
+import io.halcyon.integration.ClusterStates;
 import io.halcyon.proto.v1.HistoryProtection;
 import io.halcyon.router.ListenConfig;
 import io.halcyon.router.Router;
@@ -14,7 +15,6 @@ import io.halcyon.router.destination.DestinationsConfig;
 import io.halcyon.router.feed.sink.FeedDirectory;
 import io.halcyon.router.feed.sink.FeedLines;
 import io.halcyon.router.sql.SqlConfig;
-import io.halcyon.integration.ClusterStates;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.Jdbc;
@@ -59,14 +59,27 @@ class FeedJobsIT {
     SqlConfig usual = config.sql();
     return config
         .withDestinations(DestinationsConfig.of(Map.of("files", directory.toString())))
-        .withSql(new SqlConfig(usual.sessionsMax(), usual.statementBytesMax(), usual.memoryBytesMax(), null, usual.spillBytesMax(), usual.catalogLease(), Duration.ofSeconds(4), usual.statistics(), usual.defaultIsolation(), usual.spread(), usual.replication()));
+        .withSql(
+            new SqlConfig(
+                usual.sessionsMax(),
+                usual.statementBytesMax(),
+                usual.memoryBytesMax(),
+                null,
+                usual.spillBytesMax(),
+                usual.catalogLease(),
+                Duration.ofSeconds(4),
+                usual.statistics(),
+                usual.defaultIsolation(),
+                usual.spread(),
+                usual.replication()));
   }
 
   private static Router router(Path directory) throws IOException {
-    Router router = Router.start(
-        with(RouterConfig.DEFAULT, directory)
-            .withContacts(List.of("127.0.0.1:" + cluster.ports().nodes().getFirst().rpc()))
-            .withListen(new ListenConfig("127.0.0.1", 0, 0, 0)));
+    Router router =
+        Router.start(
+            with(RouterConfig.DEFAULT, directory)
+                .withContacts(List.of("127.0.0.1:" + cluster.ports().nodes().getFirst().rpc()))
+                .withListen(new ListenConfig("127.0.0.1", 0, 0, 0)));
     Eventually.holds("the router is ready", router::ready);
     return router;
   }
@@ -100,7 +113,8 @@ class FeedJobsIT {
   private static void awaitEachOnce(String folder, int last) throws IOException {
     Eventually.holds("row " + last, () -> ids(folder).contains(last));
     Eventually.holds(last + " rows", () -> ids(folder).size() >= last);
-    assertThat(ids(folder).stream().sorted()).containsExactlyElementsOf(IntStream.rangeClosed(1, last).boxed().toList());
+    assertThat(ids(folder).stream().sorted())
+        .containsExactlyElementsOf(IntStream.rangeClosed(1, last).boxed().toList());
   }
 
   private static List<Integer> ids(String folder) throws IOException {
@@ -131,7 +145,8 @@ class FeedJobsIT {
     String statement = table("moved").replace("with (", "with (initial_scan, ");
     insert("moved", 1, 3000);
     String job;
-    try (Router first = router(files); Connection session = Jdbc.connect(first.postgresAddress())) {
+    try (Router first = router(files);
+        Connection session = Jdbc.connect(first.postgresAddress())) {
       job = start(session, statement);
       assertThat(start(sql, statement)).isEqualTo(job);
       failsWith("42710", () -> run(sql, statement.replace("initial_scan", "before")));
@@ -140,7 +155,8 @@ class FeedJobsIT {
     }
     insert("moved", 3101, 3200);
     awaitEachOnce("moved", 3200);
-    await(job, "kind, target, status, resumed > 0, lag_seconds >= 0", "feed,files/moved,running,t,t");
+    await(
+        job, "kind, target, status, resumed > 0, lag_seconds >= 0", "feed,files/moved,running,t,t");
 
     run(sql, "pause job " + job);
     String follows = FeedLines.follows(List.of("moved"), List.of(), false);
@@ -167,7 +183,13 @@ class FeedJobsIT {
   @Test
   void theCommandAndAJobContinueEachOtherAndNeverWriteTogether() throws Exception {
     String statement = table("shared");
-    String[] command = {"shared", "--initial-scan", "--until=now", "--resolved=50ms", "--to=" + files.resolve("shared")};
+    String[] command = {
+      "shared",
+      "--initial-scan",
+      "--until=now",
+      "--resolved=50ms",
+      "--to=" + files.resolve("shared")
+    };
     insert("shared", 1, 10);
     FeedCommandIT.feed(cluster, command);
     insert("shared", 11, 20);
@@ -182,23 +204,29 @@ class FeedJobsIT {
     cancel(job);
 
     insert("shared", 21, 30);
-    assertThat(FeedCommandIT.feed(cluster, "shared", "--until=now", "--resolved=50ms", "--destination=files/shared"))
-        .singleElement().asString().endsWith(": succeeded");
+    assertThat(
+            FeedCommandIT.feed(
+                cluster, "shared", "--until=now", "--resolved=50ms", "--destination=files/shared"))
+        .singleElement()
+        .asString()
+        .endsWith(": succeeded");
     assertThat(ids("shared")).hasSize(30);
     assertThat(isProtected("shared")).isTrue();
     insert("shared", 31, 40);
     FeedCommandIT.feed(cluster, command);
     awaitEachOnce("shared", 40);
-    failsWith("55000", () -> run(sql, statement.replace("with (", "with (before, until = 'now', ")));
+    failsWith(
+        "55000", () -> run(sql, statement.replace("with (", "with (before, until = 'now', ")));
   }
 
   @Test
   void aFeedHasItsCreatorsPrivilegesForAsLongAsItRuns() throws Exception {
-    List<String> endings = List.of(
-        "revoke select on p0 from r0",
-        "revoke usage on destination files from r1",
-        "alter table p2 enable row level security",
-        "drop owned by r3; drop role r3; create role r3; grant select on p3 to r3; grant usage on destination files to r3");
+    List<String> endings =
+        List.of(
+            "revoke select on p0 from r0",
+            "revoke usage on destination files from r1",
+            "alter table p2 enable row level security",
+            "drop owned by r3; drop role r3; create role r3; grant select on p3 to r3; grant usage on destination files to r3");
     for (int i = 0; i < endings.size(); i++) {
       String table = "p" + i;
       String statement = table(table);
@@ -233,17 +261,23 @@ class FeedJobsIT {
     assertThat(isProtected("large")).isFalse();
 
     cluster.client().put("it's/a", "1");
-    FeedCommandIT.feed(cluster, "--prefix=it's/", "--initial-scan", "--until=now", "--destination=files/keys");
-    assertThat(lines("keys")).singleElement().asString().startsWith("{\"op\":\"read\",\"key\":\"it's/a\",\"after\":\"1\"");
+    FeedCommandIT.feed(
+        cluster, "--prefix=it's/", "--initial-scan", "--until=now", "--destination=files/keys");
+    assertThat(lines("keys"))
+        .singleElement()
+        .asString()
+        .startsWith("{\"op\":\"read\",\"key\":\"it's/a\",\"after\":\"1\"");
   }
 
   @Test
-  void aDirectoryThatARouterDoesNotShareIsRefusedAndThatRouterLeavesTheJobAlone(@TempDir Path own) throws Exception {
+  void aDirectoryThatARouterDoesNotShareIsRefusedAndThatRouterLeavesTheJobAlone(@TempDir Path own)
+      throws Exception {
     String statement = table("apart");
     String job = start(sql, statement);
     insert("apart", 1, 5);
     awaitEachOnce("apart", 5);
-    try (Router late = router(own); Connection session = Jdbc.connect(late.postgresAddress())) {
+    try (Router late = router(own);
+        Connection session = Jdbc.connect(late.postgresAddress())) {
       String second = "create feed for table apart to files 'second' with (until = 'now')";
       failsWith("55000", () -> run(session, second));
       sql.close();
@@ -280,7 +314,8 @@ class FeedJobsIT {
   @Test
   void aBadStatementStartsNoJob() throws Exception {
     run(sql, "create table bad (id int primary key); create view seen as table bad");
-    Files.writeString(Files.createDirectory(files.resolve("backup")).resolve("MANIFEST.json"), "{}");
+    Files.writeString(
+        Files.createDirectory(files.resolve("backup")).resolve("MANIFEST.json"), "{}");
     Map.of(
             "table bad to nowhere 'x'", "42704",
             "table missing to files 'x'", "42P01",

@@ -80,7 +80,13 @@ public final class TokenExports {
         boolean shared = !owned.intersection(group).minus(tokens).isEmpty();
         parts.add(
             new Part.Tokens(
-                own.encode(), shard, ring.epoch().value(), shared, resume, resumeTimestamp, ringChanges));
+                own.encode(),
+                shard,
+                ring.epoch().value(),
+                shared,
+                resume,
+                resumeTimestamp,
+                ringChanges));
       }
     }
     return parts;

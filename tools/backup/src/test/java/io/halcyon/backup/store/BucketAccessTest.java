@@ -25,9 +25,13 @@ class BucketAccessTest {
       URI endpoint = URI.create(System.getProperty("aws.endpointUrl"));
       try (Stores stores = new Stores(new BucketAccess(endpoint, "eu-north-1", file))) {
         for (String id : List.of("first", "second")) {
-          Files.writeString(file, "[default]\naws_access_key_id = %s\naws_secret_access_key = hush\n".formatted(id));
+          Files.writeString(
+              file,
+              "[default]\naws_access_key_id = %s\naws_secret_access_key = hush\n".formatted(id));
           stores.at("s3://backups/a").write(id, new byte[1]);
-          assertThat(signatures.getLast()).startsWith("/backups/a/" + id).contains("Credential=" + id + "/", "/eu-north-1/");
+          assertThat(signatures.getLast())
+              .startsWith("/backups/a/" + id)
+              .contains("Credential=" + id + "/", "/eu-north-1/");
         }
       }
     } finally {

@@ -60,33 +60,42 @@ class JobKindsTest {
   private DistributedSqlEngine router(@Nullable String obstacle) {
     DistributedSqlEngine engine = new EngineRunner(storage).engine;
     var runners = engine.jobControl().runners();
-    runners.register(KIND, new JobRunner<Spec>() {
-      @Override
-      public void run(RunningJob<Spec> job) {
-        job.requireRunning();
-        runs.incrementAndGet();
-        work.accept(job);
-      }
+    runners.register(
+        KIND,
+        new JobRunner<Spec>() {
+          @Override
+          public void run(RunningJob<Spec> job) {
+            job.requireRunning();
+            runs.incrementAndGet();
+            work.accept(job);
+          }
 
-      @Override
-      public @Nullable String obstacle(Spec spec) {
-        return obstacle;
-      }
+          @Override
+          public @Nullable String obstacle(Spec spec) {
+            return obstacle;
+          }
 
-      @Override
-      public void cleanUp(RunningJob<Spec> job) {
-        cleanups.incrementAndGet();
-        if (cleanupFails) {
-          throw new SqlError("58030", "the disk is gone");
-        }
-      }
-    });
+          @Override
+          public void cleanUp(RunningJob<Spec> job) {
+            cleanups.incrementAndGet();
+            if (cleanupFails) {
+              throw new SqlError("58030", "the disk is gone");
+            }
+          }
+        });
     runners.listDestinations(List.of(new JobListing.Destination("files", "directory", false)));
     for (StartJob.Action action : StartJob.Action.values()) {
-      runners.register(action, request -> {
-        requests.add(request);
-        return engine.jobControl().submit(request.statement(), request.submitter(), KIND.task(new Spec(7), "files", request.role()));
-      });
+      runners.register(
+          action,
+          request -> {
+            requests.add(request);
+            return engine
+                .jobControl()
+                .submit(
+                    request.statement(),
+                    request.submitter(),
+                    KIND.task(new Spec(7), "files", request.role()));
+          });
     }
     routers.add(engine);
     return engine;
@@ -107,11 +116,14 @@ class JobKindsTest {
 
   private int submit(Lifetime lifetime) {
     Job.Submitter submitter = Job.Submitter.ofRole("halcyon", DatabaseDescriptor.FIRST, 0);
-    return router.jobControl().submit("COUNT", submitter, KIND.with(lifetime).task(new Spec(7), "files", 0));
+    return router
+        .jobControl()
+        .submit("COUNT", submitter, KIND.with(lifetime).task(new Spec(7), "files", 0));
   }
 
   private void await(String columns, String expected) {
-    Eventually.isEqualTo(columns, () -> sql().run("select " + columns + " from halcyon_jobs"), List.of(expected));
+    Eventually.isEqualTo(
+        columns, () -> sql().run("select " + columns + " from halcyon_jobs"), List.of(expected));
   }
 
   private void awaitRuns(int count) {
@@ -131,15 +143,18 @@ class JobKindsTest {
 
   @Test
   void theNextOwnerContinuesFromTheCheckpoint() {
-    work = job -> {
-      Spec reached = job.progress().checkpointAs(Spec.class);
-      if (reached == null) {
-        job.saveProgress(JobProgress.NONE.withCounts(3, 30).withFraction(0.5).withCheckpoint(new Spec(3)));
-        runUntilStopped(job);
-      } else {
-        job.saveProgress(job.progress().withCounts(reached.rows() + job.specification().rows(), 100));
-      }
-    };
+    work =
+        job -> {
+          Spec reached = job.progress().checkpointAs(Spec.class);
+          if (reached == null) {
+            job.saveProgress(
+                JobProgress.NONE.withCounts(3, 30).withFraction(0.5).withCheckpoint(new Spec(3)));
+            runUntilStopped(job);
+          } else {
+            job.saveProgress(
+                job.progress().withCounts(reached.rows() + job.specification().rows(), 100));
+          }
+        };
     int id = submit(Lifetime.FINITE);
     await("kind, status, rows_done, fraction_completed", "count,running,3,0.5");
 
@@ -184,9 +199,12 @@ class JobKindsTest {
 
   @Test
   void aTransientErrorIsRetriedAndAnotherFailsTheJobAfterItsCleanup() {
-    work = _ -> {
-      throw runs.get() == 1 ? JobErrors.transientError("later") : new SqlError("22023", "never");
-    };
+    work =
+        _ -> {
+          throw runs.get() == 1
+              ? JobErrors.transientError("later")
+              : new SqlError("22023", "never");
+        };
     int id = submit(Lifetime.FINITE);
 
     assertThatThrownBy(() -> router.jobControl().await(id, () -> false)).hasMessage("never");
@@ -217,22 +235,25 @@ class JobKindsTest {
 
   @Test
   void aJobThatIsNeverAdoptedIsOnlyCleanedUp() {
-    work = job -> {
-      while (!job.lease().isLost()) {
-        LockWaitTimeout.sleep(Duration.ofMillis(5));
-      }
-    };
+    work =
+        job -> {
+          while (!job.lease().isLost()) {
+            LockWaitTimeout.sleep(Duration.ofMillis(5));
+          }
+        };
     int id = submit(Lifetime.NEVER_ADOPTED);
     awaitRuns(1);
     assertThat(sql().sqlState("pause job " + id)).isEqualTo("42809");
 
     storage.passTime(HlcTimestamp.packMillis(60_000));
     DistributedSqlEngine other = router(null);
-    Eventually.holds("the cleanup", () -> {
-      storage.passTime(HlcTimestamp.packMillis(60_000));
-      other.jobs().adoptOrphans();
-      return cleanups.get() > 0;
-    });
+    Eventually.holds(
+        "the cleanup",
+        () -> {
+          storage.passTime(HlcTimestamp.packMillis(60_000));
+          other.jobs().adoptOrphans();
+          return cleanups.get() > 0;
+        });
     router.jobControl().runners().onChanged(id);
 
     await("status, error_code", "failed,40003");
@@ -247,30 +268,43 @@ class JobKindsTest {
     var _ = submit(Lifetime.FINITE);
     await("status, error", "running,no such directory");
 
-    Eventually.holds("the takeover", () -> {
-      able.jobs().adoptOrphans();
-      return sql().run("select status from halcyon_jobs").contains("succeeded");
-    });
+    Eventually.holds(
+        "the takeover",
+        () -> {
+          able.jobs().adoptOrphans();
+          return sql().run("select status from halcyon_jobs").contains("succeeded");
+        });
     assertThat(runs).hasValue(1);
   }
 
   @Test
   void aStatementWaitsForItsJobUnlessItIsDetached() {
     finishAtOnce();
-    assertThat(sql().run("backup database \"A b\" to files 'x/y' with (keep = 3, every = '1h', on_)"))
-        .singleElement().asString().startsWith("1,succeeded,7,70");
+    assertThat(
+            sql().run("backup database \"A b\" to files 'x/y' with (keep = 3, every = '1h', on_)"))
+        .singleElement()
+        .asString()
+        .startsWith("1,succeeded,7,70");
     JobRequest request = requests.getFirst();
-    assertThat(List.of(request.database(), request.destination(), request.path())).containsExactly("A b", "files", "x/y");
+    assertThat(List.of(request.database(), request.destination(), request.path()))
+        .containsExactly("A b", "files", "x/y");
     assertThat(request.options()).isEqualTo(Map.of("keep", "3", "every", "1h", "on_", ""));
 
     work = JobKindsTest::runUntilStopped;
-    assertThat(sql().run("restore table a, \"B\".c from files with (detached)")).singleElement().asString().startsWith("2,running,0,0");
+    assertThat(sql().run("restore table a, \"B\".c from files with (detached)"))
+        .singleElement()
+        .asString()
+        .startsWith("2,running,0,0");
     assertThat(requests.getLast().tables()).containsExactly("a", "\"B\".c");
   }
 
   @Test
   void aJobStartsOnlyInATransactionOfItsOwn() {
-    for (String sql : List.of("begin; backup to files", "select 1; backup to files", "do $$ begin execute 'backup to files'; end $$")) {
+    for (String sql :
+        List.of(
+            "begin; backup to files",
+            "select 1; backup to files",
+            "do $$ begin execute 'backup to files'; end $$")) {
       assertThat(sql().sqlState(sql)).as(sql).isEqualTo("25001");
     }
     SessionRunner reader = sql();
@@ -293,14 +327,22 @@ class JobKindsTest {
   @Test
   void theBackupRoleStartsOnlyBackupsAndOnlyASuperuserGrantsIt() {
     finishAtOnce();
-    sql().run("create user ann createrole; create user bob; create table t (); grant select on t to ann");
+    sql()
+        .run(
+            "create user ann createrole; create user bob; create table t (); grant select on t to ann");
     assertThat(as("ann").sqlState("backup to files")).isEqualTo("42501");
     sql().run("grant pg_start_backup to ann with admin option");
 
     assertThat(as("ann").run("backup to files")).hasSize(1);
 
     assertThat(requests.getFirst().superuser()).isFalse();
-    for (String refused : List.of("restore from files", "backup continuously to files", "create feed for table t to files 't'", "grant pg_start_backup to bob", "create role eve in role pg_start_backup")) {
+    for (String refused :
+        List.of(
+            "restore from files",
+            "backup continuously to files",
+            "create feed for table t to files 't'",
+            "grant pg_start_backup to bob",
+            "create role eve in role pg_start_backup")) {
       assertThat(as("ann").sqlState(refused)).as(refused).isEqualTo("42501");
     }
   }
@@ -308,7 +350,9 @@ class JobKindsTest {
   @Test
   void aFeedNeedsAGrantOnItsDestination() {
     finishAtOnce();
-    sql().run("create user ann; create role team role ann; create table t (); create table destination ()");
+    sql()
+        .run(
+            "create user ann; create role team role ann; create table t (); create table destination ()");
     String feed = "create feed for table t to files 't'";
     assertThat(as("ann").sqlState("grant usage on destination files to ann")).isEqualTo("42501");
     assertThat(sql().sqlState("grant usage on destination other to ann")).isEqualTo("42704");
@@ -338,7 +382,8 @@ class JobKindsTest {
   void aFeedNamesTheTablesThatItsSessionSees() {
     finishAtOnce();
     SessionRunner sql = sql();
-    sql.run("create schema s; create table s.t (); create table public.t (); create table public.u ()");
+    sql.run(
+        "create schema s; create table s.t (); create table public.t (); create table public.u ()");
     sql.run("set search_path = s, public");
     sql.run("create feed for table t, u, public.t to files 'x'");
     assertThat(requests.getFirst().tables()).containsExactly("s.t", "u", "public.t");
