@@ -18,7 +18,7 @@ public sealed interface Destination {
   }
 
   /// A directory that all routers share.
-  record Directory(Path root, @Override @Nullable Path keyFile) implements Destination {
+  record Directory(Path root, @Nullable Path keyFile) implements Destination {
     @Override
     public String kind() {
       return "directory";
@@ -26,7 +26,7 @@ public sealed interface Destination {
   }
 
   /// @param place `s3://BUCKET/PATH`, without a final slash
-  record Bucket(String place, BucketAccess access, @Override @Nullable Path keyFile)
+  record Bucket(String place, BucketAccess access, @Nullable Path keyFile)
       implements Destination {
     @Override
     public String kind() {
