@@ -26,8 +26,7 @@ public sealed interface Destination {
   }
 
   /// @param place `s3://BUCKET/PATH`, without a final slash
-  record Bucket(String place, BucketAccess access, @Nullable Path keyFile)
-      implements Destination {
+  record Bucket(String place, BucketAccess access, @Nullable Path keyFile) implements Destination {
     @Override
     public String kind() {
       return "bucket";

@@ -26,9 +26,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A router's destinations. A job is submitted only if all routers that respond mean the same by its
-/// destination's name. Each router checks that again before it works for the job, so one that was
-/// absent or has joined since never writes elsewhere, or with another key. Thread-safe; blocks.
+/// A router's destinations. A job is submitted only if all routers that respond mean the same by
+/// its destination's name. Each router checks that again before it works for the job, so one that
+/// was absent or has joined since never writes elsewhere, or with another key. Thread-safe; blocks.
 public final class Destinations implements AutoCloseable {
   private final Map<String, Destination> byName;
   private final PeerRouters peers;
@@ -59,7 +59,8 @@ public final class Destinations implements AutoCloseable {
   public DestinationPath resolve(String name, String path) {
     Destination destination = byName.get(name);
     if (destination == null) {
-      throw new SqlError(SqlState.UNDEFINED_OBJECT, "destination \"%s\" does not exist".formatted(name))
+      throw new SqlError(
+              SqlState.UNDEFINED_OBJECT, "destination \"%s\" does not exist".formatted(name))
           .withHint("halcyon_destinations lists those of router.destinations.locations.");
     }
     var _ = new DestinationPath(name, path, "");
@@ -87,7 +88,8 @@ public final class Destinations implements AutoCloseable {
     question.getCheckDestinationBuilder().setName(name).setIdentity(own).setProbe(probe);
     for (RouterAnswer answer : peers.broadcast(question.build(), _ -> false).responses()) {
       if (!answer.getDestinationProblem().isEmpty()) {
-        throw new SqlError(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, answer.getDestinationProblem())
+        throw new SqlError(
+                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, answer.getDestinationProblem())
             .withHint(
                 "All routers need the same router.destinations, and must share each directory.");
       }
@@ -143,8 +145,10 @@ public final class Destinations implements AutoCloseable {
           case Destination.Kafka kafka -> kafka.topicPrefix();
         };
     Path keyFile = destination.keyFile();
-    String key = keyFile == null ? "" : Files.readString(keyFile, StandardCharsets.ISO_8859_1).strip();
-    byte[] text = String.join("\n", destination.kind(), place, key).getBytes(StandardCharsets.UTF_8);
+    String key =
+        keyFile == null ? "" : Files.readString(keyFile, StandardCharsets.ISO_8859_1).strip();
+    byte[] text =
+        String.join("\n", destination.kind(), place, key).getBytes(StandardCharsets.UTF_8);
     try {
       return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text), 0, 12);
     } catch (NoSuchAlgorithmException e) {

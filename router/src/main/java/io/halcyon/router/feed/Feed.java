@@ -78,7 +78,11 @@ final class Feed {
   /// @param sink null if the feed will not run
   /// @throws HalcyonException if it cannot start at the requested position
   /// @throws SqlError if a table does not exist, or the caller may not read it
-  Feed(Feeds owner, FollowRequest request, @Nullable ChangefeedSink sink, ChangefeedPrivileges privileges) {
+  Feed(
+      Feeds owner,
+      FollowRequest request,
+      @Nullable ChangefeedSink sink,
+      ChangefeedPrivileges privileges) {
     this.owner = owner;
     this.request = request;
     this.sink = sink;
@@ -115,7 +119,9 @@ final class Feed {
     Feed feed = new Feed(owner, request, null, privileges);
     try (feed.reservation) {
       feed.awaitStart();
-      owner.protectedTimestamps().protectPagedRead(feed.position.cursor().resolved(), feed::describe);
+      owner
+          .protectedTimestamps()
+          .protectPagedRead(feed.position.cursor().resolved(), feed::describe);
       // Events of tables that have taken a name precede the position, so a given one stays.
       return request.hasPosition()
           ? request.getPosition()

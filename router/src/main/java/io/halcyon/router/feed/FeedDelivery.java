@@ -19,8 +19,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One attempt of a feed's job: follows the feed from the sink's position, and reports what the sink
-/// commits. Owned by the job's thread, except for the watchdog.
+/// One attempt of a feed's job: follows the feed from the sink's position, and reports what the
+/// sink commits. Owned by the job's thread, except for the watchdog.
 final class FeedDelivery implements ChangefeedSink {
   private static final Duration WATCHDOG_INTERVAL = Duration.ofMillis(100);
   private static final long REPORT_NANOS = Duration.ofSeconds(1).toNanos();
@@ -57,7 +57,9 @@ final class FeedDelivery implements ChangefeedSink {
     this.protect = protect;
     this.clock = clock;
     this.committed = job.progress();
-    this.segmenter = new FeedSegmenter(sink, Duration.ofMillis(job.specification().definition().portionMillis()));
+    this.segmenter =
+        new FeedSegmenter(
+            sink, Duration.ofMillis(job.specification().definition().portionMillis()));
     this.reportDueNanos = clock.monotonicNanos();
     this.protectionDueNanos = reportDueNanos;
     this.renewedNanos = reportDueNanos;
@@ -73,7 +75,8 @@ final class FeedDelivery implements ChangefeedSink {
           .withHint("Create the feed again, with initial_scan and a new path.");
     }
     String from = sink.position().isEmpty() ? spec.start() : sink.position();
-    Feed begun = new Feed(feeds, spec.definition().request().setPosition(from).build(), this, privileges);
+    Feed begun =
+        new Feed(feeds, spec.definition().request().setPosition(from).build(), this, privileges);
     feed = begun;
     try (LeaseRenewer watchdog = new LeaseRenewer()) {
       watchdog.start("feed-watchdog", WATCHDOG_INTERVAL, _ -> watch(begun, leaseDuration));

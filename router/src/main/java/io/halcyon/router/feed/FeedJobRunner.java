@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Runs feeds as jobs. Each attempt opens the sink, which excludes or fences other writers, and
-/// resumes at the position that the sink has committed with the changes. So delivery is exactly-once
-/// whatever the job's lease and record say. Thread-safe.
+/// resumes at the position that the sink has committed with the changes. So delivery is
+/// exactly-once whatever the job's lease and record say. Thread-safe.
 public final class FeedJobRunner implements JobRunner<FeedJobSpec> {
   private static final Logger log = LoggerFactory.getLogger(FeedJobRunner.class);
 
@@ -50,7 +50,10 @@ public final class FeedJobRunner implements JobRunner<FeedJobSpec> {
   private final PhysicalClock clock;
 
   private FeedJobRunner(
-      Feeds feeds, Destinations destinations, Consumer<HistoryChange> history, PhysicalClock clock) {
+      Feeds feeds,
+      Destinations destinations,
+      Consumer<HistoryChange> history,
+      PhysicalClock clock) {
     this.feeds = feeds;
     this.destinations = destinations;
     this.history = history;
@@ -62,9 +65,13 @@ public final class FeedJobRunner implements JobRunner<FeedJobSpec> {
   ///
   /// @param history changes the cluster's protections; blocks
   public static void register(
-      Feeds feeds, Destinations destinations, Consumer<HistoryChange> history, PhysicalClock clock) {
+      Feeds feeds,
+      Destinations destinations,
+      Consumer<HistoryChange> history,
+      PhysicalClock clock) {
     JobControl jobs = feeds.engine().jobControl();
-    jobs.runners().register(FeedJobSpec.KIND, new FeedJobRunner(feeds, destinations, history, clock));
+    jobs.runners()
+        .register(FeedJobSpec.KIND, new FeedJobRunner(feeds, destinations, history, clock));
     jobs.runners().register(StartJob.Action.FEED, new FeedJobStarter(feeds, destinations, jobs));
   }
 
@@ -72,7 +79,9 @@ public final class FeedJobRunner implements JobRunner<FeedJobSpec> {
   public @Nullable String obstacle(FeedJobSpec spec) {
     DestinationPath to = spec.definition().to();
     String obstacle = destinations.obstacle(to);
-    return obstacle == null && destinations.open(to) instanceof Destination.Kafka && !KafkaAddress.hasClient()
+    return obstacle == null
+            && destinations.open(to) instanceof Destination.Kafka
+            && !KafkaAddress.hasClient()
         ? KafkaAddress.NO_CLIENT
         : obstacle;
   }
@@ -95,7 +104,8 @@ public final class FeedJobRunner implements JobRunner<FeedJobSpec> {
       ChangefeedPrivileges privileges = feeds.privilegesOf(definition);
       privileges.requireDestination();
       try (FeedSink sink = open(definition)) {
-        FeedDelivery delivery = new FeedDelivery(job, sink, position -> protect(job, position), clock);
+        FeedDelivery delivery =
+            new FeedDelivery(job, sink, position -> protect(job, position), clock);
         if (delivery.run(feeds, privileges, leaseDuration)) {
           release(definition);
         }
@@ -114,7 +124,8 @@ public final class FeedJobRunner implements JobRunner<FeedJobSpec> {
     DestinationPath to = definition.to();
     return switch (destinations.open(to)) {
       case Destination.Directory directory ->
-          FeedDirectory.open(Destinations.within(directory, to.name(), to.path()), definition.follows());
+          FeedDirectory.open(
+              Destinations.within(directory, to.name(), to.path()), definition.follows());
       case Destination.Kafka kafka ->
           new KafkaAddress(kafka.brokers(), kafka.topicPrefix() + to.path())
               .opener(definition.follows(), settings(kafka), KAFKA_CALL_TIMEOUT)
@@ -137,7 +148,8 @@ public final class FeedJobRunner implements JobRunner<FeedJobSpec> {
   private boolean isProtected(FeedJobSpec.Definition definition) {
     return feeds.watches().cluster().getHistory().getProtectionsList().stream()
         .anyMatch(each ->
-            each.getName().equals(definition.protectionName()) && each.getExpiresMillis() > clock.wallMillis());
+            each.getName().equals(definition.protectionName())
+                && each.getExpiresMillis() > clock.wallMillis());
   }
 
   private void protect(RunningJob<FeedJobSpec> job, String position) {
@@ -165,7 +177,8 @@ public final class FeedJobRunner implements JobRunner<FeedJobSpec> {
     }
     DestinationPath to = definition.to();
     try {
-      if (destinations.obstacle(to) == null && destinations.open(to) instanceof Destination.Directory directory) {
+      if (destinations.obstacle(to) == null
+          && destinations.open(to) instanceof Destination.Directory directory) {
         Path folder = Destinations.within(directory, to.name(), to.path());
         // Opening publishes a file that was committed, and deletes one that was not.
         if (FeedDirectory.hasPosition(folder)) {
@@ -194,7 +207,8 @@ public final class FeedJobRunner implements JobRunner<FeedJobSpec> {
 
   private static SqlError errorOf(IOException e, String target) {
     if (e instanceof SinkMismatchException) {
-      return new SqlError(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, String.valueOf(e.getMessage()));
+      return new SqlError(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, String.valueOf(e.getMessage()));
     }
     String cause = e instanceof SinkBlockedException blocked ? blocked.summary() : e.toString();
     return JobErrors.transientError("cannot write to %s: %s".formatted(target, cause));

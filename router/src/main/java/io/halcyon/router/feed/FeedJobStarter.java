@@ -1,7 +1,6 @@
 package io.halcyon.router.feed;
 
 import io.halcyon.core.config.DurationText;
-import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.HlcTimestamp;
@@ -42,12 +41,14 @@ record FeedJobStarter(Feeds feeds, Destinations destinations, JobControl jobs)
     FeedJobSpec.Definition definition = definition(request);
     boolean ends = request.options().containsKey("until");
     // The tables of a running feed may have been renamed since, so it is not opened again.
-    Integer running = jobs.<@Nullable Integer>transact(snapshot -> equalJob(snapshot, definition, ends));
+    Integer running =
+        jobs.<@Nullable Integer>transact(snapshot -> equalJob(snapshot, definition, ends));
     if (running != null) {
       return running;
     }
     FeedJobSpec spec = pinned(definition, request);
-    JobKind<FeedJobSpec> kind = ends ? FeedJobSpec.KIND.with(JobKind.Lifetime.FINITE) : FeedJobSpec.KIND;
+    JobKind<FeedJobSpec> kind =
+        ends ? FeedJobSpec.KIND.with(JobKind.Lifetime.FINITE) : FeedJobSpec.KIND;
     int id =
         jobs.transact(transaction -> {
           Integer equal = equalJob(transaction, definition, ends);
@@ -71,7 +72,10 @@ record FeedJobStarter(Feeds feeds, Destinations destinations, JobControl jobs)
       Job job = each.job();
       FeedJobSpec other = FeedJobSpec.KIND.specificationOf(job);
       if (other.definition().to().target().equals(definition.to().target())) {
-        if (other.definition().equals(definition) && !ends && other.until() == 0 && job.stopping() == null) {
+        if (other.definition().equals(definition)
+            && !ends
+            && other.until() == 0
+            && job.stopping() == null) {
           return job.id();
         }
         throw new SqlError(
@@ -82,7 +86,8 @@ record FeedJobStarter(Feeds feeds, Destinations destinations, JobControl jobs)
     }
     if (unfinished.size() >= JOBS_MAX) {
       throw new SqlError(
-          SqlState.PROGRAM_LIMIT_EXCEEDED, "a cluster runs at most %d feeds as jobs".formatted(JOBS_MAX));
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "a cluster runs at most %d feeds as jobs".formatted(JOBS_MAX));
     }
     return null;
   }

@@ -106,7 +106,8 @@ public final class Feeds implements AutoCloseable {
         () -> {
           try {
             running.run(
-                new Feed(this, request, sink, new ChangefeedPrivileges(access, engine, caller, null)));
+                new Feed(
+                    this, request, sink, new ChangefeedPrivileges(access, engine, caller, null)));
           } catch (ClientGone gone) {
             // There is no client left to report to.
           } catch (SqlError e) {

@@ -31,7 +31,10 @@ class DestinationsTest {
         (question, _) ->
             new PeerRouters.Responses(
                 Stream.of(peers)
-                    .map(peer -> RouterAnswer.newBuilder().setDestinationProblem(peer.check(question.getCheckDestination())).build())
+                    .map(peer ->
+                        RouterAnswer.newBuilder()
+                            .setDestinationProblem(peer.check(question.getCheckDestination()))
+                            .build())
                     .toList(),
                 List.of());
     return new Destinations(config, others, () -> "r");
@@ -43,7 +46,14 @@ class DestinationsTest {
 
   private Destinations withKey(String digit, Destinations... peers) throws IOException {
     Path key = Files.writeString(other.resolve("key" + digit), digit.repeat(64));
-    return router(new DestinationsConfig(Map.of("d", shared.toString()), Map.of(), Map.of("d", key.toString()), Map.of(), Map.of()), peers);
+    return router(
+        new DestinationsConfig(
+            Map.of("d", shared.toString()),
+            Map.of(),
+            Map.of("d", key.toString()),
+            Map.of(),
+            Map.of()),
+        peers);
   }
 
   @Test
@@ -59,11 +69,15 @@ class DestinationsTest {
 
   @Test
   void aDirectoryThatAnotherRouterDoesNotShareIsRefused() throws IOException {
-    for (Destinations peer : List.of(router(other), router(other.resolve("missing")), router(DestinationsConfig.DEFAULT))) {
-      assertThatThrownBy(() -> router(shared, peer).resolve("d", "")).hasMessageContaining("router r");
+    for (Destinations peer :
+        List.of(
+            router(other), router(other.resolve("missing")), router(DestinationsConfig.DEFAULT))) {
+      assertThatThrownBy(() -> router(shared, peer).resolve("d", ""))
+          .hasMessageContaining("router r");
     }
     Files.copy(shared.resolve(".halcyon-destination"), other.resolve(".halcyon-destination"));
-    assertThatThrownBy(() -> router(shared, router(other)).resolve("d", "")).hasMessageContaining("does not share");
+    assertThatThrownBy(() -> router(shared, router(other)).resolve("d", ""))
+        .hasMessageContaining("does not share");
   }
 
   @Test
@@ -85,7 +99,21 @@ class DestinationsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"..", "../x", "a/../../x", "/etc", "a//b", "a/", ".halcyon-destination", "a\\b", "a\nb", "s3://b/x", "link", "link/x"})
+  @ValueSource(
+      strings = {
+        "..",
+        "../x",
+        "a/../../x",
+        "/etc",
+        "a//b",
+        "a/",
+        ".halcyon-destination",
+        "a\\b",
+        "a\nb",
+        "s3://b/x",
+        "link",
+        "link/x"
+      })
   void aPathStaysWithinItsDestination(String path) throws IOException {
     Files.createSymbolicLink(shared.resolve("link"), other);
     assertThatThrownBy(() -> router(shared).resolve("d", path))
@@ -93,7 +121,14 @@ class DestinationsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"s3://id:hush@bucket/x", "s3://bucket/x?secret=hush", "kafka://u:hush@b:9092", "relative/hush", "https://hush"})
+  @ValueSource(
+      strings = {
+        "s3://id:hush@bucket/x",
+        "s3://bucket/x?secret=hush",
+        "kafka://u:hush@b:9092",
+        "relative/hush",
+        "https://hush"
+      })
   void aBadLocationIsRefusedWithoutBeingQuoted(String location) {
     assertThatThrownBy(() -> DestinationsConfig.of(Map.of("d", location)))
         .hasMessageStartingWith("router.destinations, d")

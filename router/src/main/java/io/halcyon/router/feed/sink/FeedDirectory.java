@@ -61,7 +61,8 @@ public final class FeedDirectory implements FeedSink {
     FileChannel lock = null;
     boolean opened = false;
     try {
-      lock = FileChannel.open(real.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+      lock =
+          FileChannel.open(real.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
       if (lock.tryLock() == null) {
         throw inUse(directory);
       }

@@ -30,7 +30,8 @@ public final class FeedSegmenter {
     }
     boolean old = SystemClock.INSTANCE.monotonicNanos() - begun >= portionNanos;
     boolean large = sink.bytes() >= PORTION_BYTES;
-    return sink.position().isEmpty() || ((old || large) && (batch.getResolvedTimestamp() != 0 || isScan(batch)));
+    return sink.position().isEmpty()
+        || ((old || large) && (batch.getResolvedTimestamp() != 0 || isScan(batch)));
   }
 
   private static boolean isScan(FollowResponse batch) {

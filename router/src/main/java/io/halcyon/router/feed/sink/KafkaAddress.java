@@ -27,7 +27,8 @@ public record KafkaAddress(String brokers, String topic) {
 
   /// Returns whether Kafka's client is on the class path.
   public static boolean hasClient() {
-    return KafkaAddress.class.getResource("/org/apache/kafka/clients/producer/KafkaProducer.class") != null;
+    return KafkaAddress.class.getResource("/org/apache/kafka/clients/producer/KafkaProducer.class")
+        != null;
   }
 
   /// Returns a factory that opens the topic for a feed with {@link KafkaSink#open}.

@@ -111,7 +111,8 @@ final class KafkaSink implements FeedSink {
   public void write(FeedEvent event) throws IOException {
     switch (event.getOperation()) {
       case TRUNCATE, ALTER, DROP -> write(FeedLines.change(event));
-      case OPERATION_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalArgumentException("an event of no kind");
+      case OPERATION_UNSPECIFIED, UNRECOGNIZED ->
+          throw new IllegalArgumentException("an event of no kind");
       case READ, INSERT, UPDATE, DELETE -> {
         CRC32C hash = new CRC32C();
         hash.update(event.getKey().asReadOnlyByteBuffer());
@@ -132,8 +133,7 @@ final class KafkaSink implements FeedSink {
 
   private void send(int partition, String subject, String line) throws IOException {
     var record =
-        new ProducerRecord<>(
-            topic, partition, subject.getBytes(UTF_8), line.getBytes(UTF_8));
+        new ProducerRecord<>(topic, partition, subject.getBytes(UTF_8), line.getBytes(UTF_8));
     long recordBytes = (long) record.key().length + record.value().length;
     bytes += recordBytes;
     try {

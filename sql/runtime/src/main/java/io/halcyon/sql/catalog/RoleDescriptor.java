@@ -401,8 +401,8 @@ public record RoleDescriptor(
     return builder.build();
   }
 
-  /// Returns a copy without the privileges granted on keys, on destinations and on the objects visible in a
-  /// database.
+  /// Returns a copy without the privileges granted on keys, on destinations and on the objects
+  /// visible in a database.
   public RoleDescriptor unprivilegedIn(CatalogSnapshot database) {
     Builder builder = new Builder(this);
     builder.privileges = new HashMap<>(privileges);

@@ -192,8 +192,7 @@ final class SessionPrinter {
         }
         out.name(" ", cluster.table()).name(" USING ", cluster.index());
       }
-      case MaintenanceStatement.ControlJob order ->
-          out.raw(order.tag() + " " + order.job());
+      case MaintenanceStatement.ControlJob order -> out.raw(order.tag() + " " + order.job());
       case MaintenanceStatement.StartJob start -> {
         out.raw(start.tag()).name(" DATABASE ", start.database());
         out.when(start.action() == MaintenanceStatement.StartJob.Action.FEED, " FOR");

@@ -193,18 +193,26 @@ class KafkaSinkIT {
   }
 
   @Test
-  void aJobWritesEachChangeOnceAcrossAnOutageAndARouterRestart(@TempDir Path directory) throws Exception {
+  void aJobWritesEachChangeOnceAcrossAnOutageAndARouterRestart(@TempDir Path directory)
+      throws Exception {
     Path settings = Files.writeString(directory.resolve("client"), "compression.type=gzip");
     var destinations =
         new DestinationsConfig(
             Map.of("events", "kafka://" + kafka.address() + "/shop."),
-            Map.of("events", settings.toString()), Map.of(), Map.of(), Map.of());
-    try (EmbeddedCluster own = Halcyon.cluster(1).routerSettings(usual -> usual.withDestinations(destinations)).start()) {
+            Map.of("events", settings.toString()),
+            Map.of(),
+            Map.of(),
+            Map.of());
+    try (EmbeddedCluster own =
+        Halcyon.cluster(1).routerSettings(usual -> usual.withDestinations(destinations)).start()) {
       var sql = own.client().sql();
       sql.update("CREATE TABLE jobbed (id int PRIMARY KEY)");
       sql.update("INSERT INTO jobbed VALUES (1)");
-      var _ = sql.query("CREATE FEED FOR TABLE jobbed TO events 'jobbed' WITH (initial_scan, resolved = '100ms')");
-      Eventually.holds("the scan", () -> !sql.query("SELECT FROM halcyon_jobs WHERE rows_done = 1").isEmpty());
+      var _ =
+          sql.query(
+              "CREATE FEED FOR TABLE jobbed TO events 'jobbed' WITH (initial_scan, resolved = '100ms')");
+      Eventually.holds(
+          "the scan", () -> !sql.query("SELECT FROM halcyon_jobs WHERE rows_done = 1").isEmpty());
       sql.update("INSERT INTO jobbed VALUES (2)");
       kafka.restart();
       sql.update("INSERT INTO jobbed VALUES (3)");

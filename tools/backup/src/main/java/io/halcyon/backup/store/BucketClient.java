@@ -22,9 +22,9 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.S3Configuration;
 
-/// Creates clients for S3-compatible stores. Unless they are given, the AWS SDK resolves the endpoint and credentials from
-/// its standard sources: environment variables, system properties, files under `~/.aws`, a web
-/// identity, or the instance role.
+/// Creates clients for S3-compatible stores. Unless they are given, the AWS SDK resolves the
+/// endpoint and credentials from its standard sources: environment variables, system properties,
+/// files under `~/.aws`, a web identity, or the instance role.
 final class BucketClient {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration SILENCE_MAX = Duration.ofSeconds(60);

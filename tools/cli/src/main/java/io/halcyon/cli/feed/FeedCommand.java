@@ -160,8 +160,11 @@ public final class FeedCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "name tables, or keys with --prefix (--prefix '' for all)");
     }
-    if (destination != null && (sink != null || spec.commandLine().getParseResult().hasMatchedOption("--kafka-patience"))) {
-      throw new ParameterException(spec.commandLine(), "--destination excludes --to and --kafka-patience");
+    if (destination != null
+        && (sink != null
+            || spec.commandLine().getParseResult().hasMatchedOption("--kafka-patience"))) {
+      throw new ParameterException(
+          spec.commandLine(), "--destination excludes --to and --kafka-patience");
     }
     if (kafkaConfig != null && !toKafka()) {
       throw new ParameterException(
@@ -237,10 +240,15 @@ public final class FeedCommand implements Callable<Integer> {
         FeedBatch batch = next.get();
         if (json) {
           FollowResponse message = FeedBatches.message(batch);
-          message.getEventsList().forEach(event -> terminal.data().println(FeedLines.change(event)));
+          message
+              .getEventsList()
+              .forEach(event -> terminal.data().println(FeedLines.change(event)));
           batch.resolved().ifPresent(_ -> terminal.data().println(FeedLines.resolved(message)));
         } else {
-          batch.events().forEach(event -> terminal.out().println(ControlCharacters.oneLine(FeedBatches.text(event))));
+          batch
+              .events()
+              .forEach(event ->
+                  terminal.out().println(ControlCharacters.oneLine(FeedBatches.text(event))));
         }
         printer.end();
         if (isOver(batch, end.apply(feed))) {
@@ -265,7 +273,11 @@ public final class FeedCommand implements Callable<Integer> {
             new SinkProtection(
                 client, to.toRealPath() + fingerprint(spec), terminal.err()::println);
         Feed feed = client.feed(kept.position().isEmpty() ? spec : spec.from(kept.position()))) {
-      FeedBatches.deliver(feed, new FeedSegmenter(kept, fileTime), batch -> isOver(batch, end.apply(feed)), protection::committed);
+      FeedBatches.deliver(
+          feed,
+          new FeedSegmenter(kept, fileTime),
+          batch -> isOver(batch, end.apply(feed)),
+          protection::committed);
     }
   }
 
@@ -321,7 +333,14 @@ public final class FeedCommand implements Callable<Integer> {
         "CREATE FEED FOR%s%s TO %s %s WITH (%s)"
             .formatted(
                 list(" TABLE ", tables, table -> QuotedName.joined(QuotedName.parts(table))),
-                list(" KEYS ", prefixes, prefix -> literal("\\x" + HexFormat.of().formatHex(prefix.getBytes(StandardCharsets.UTF_8)))),
+                list(
+                    " KEYS ",
+                    prefixes,
+                    prefix ->
+                        literal(
+                            "\\x"
+                                + HexFormat.of()
+                                    .formatHex(prefix.getBytes(StandardCharsets.UTF_8)))),
                 QuotedName.of(slash < 0 ? to : to.substring(0, slash)),
                 literal(slash < 0 ? "" : to.substring(slash + 1)),
                 String.join(", ", options));
@@ -333,7 +352,9 @@ public final class FeedCommand implements Callable<Integer> {
   }
 
   private static String list(String keyword, List<String> items, Function<String, String> sql) {
-    return items.isEmpty() ? "" : items.stream().map(sql).collect(Collectors.joining(", ", keyword, ""));
+    return items.isEmpty()
+        ? ""
+        : items.stream().map(sql).collect(Collectors.joining(", ", keyword, ""));
   }
 
   private static String literal(String text) {
@@ -346,6 +367,8 @@ public final class FeedCommand implements Callable<Integer> {
 
   private static String follows(FeedSpec spec) {
     return FeedLines.follows(
-        spec.tables(), spec.keyPrefixes().stream().map(ByteString::copyFrom).toList(), spec.before());
+        spec.tables(),
+        spec.keyPrefixes().stream().map(ByteString::copyFrom).toList(),
+        spec.before());
   }
 }

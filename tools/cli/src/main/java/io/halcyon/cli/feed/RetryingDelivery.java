@@ -116,7 +116,11 @@ final class RetryingDelivery {
           }
         };
     try (Feed feed = client.feed(from)) {
-      FeedBatches.deliver(feed, new FeedSegmenter(sink, from.progress()), batch -> isOver.test(feed, batch), committed);
+      FeedBatches.deliver(
+          feed,
+          new FeedSegmenter(sink, from.progress()),
+          batch -> isOver.test(feed, batch),
+          committed);
     }
   }
 

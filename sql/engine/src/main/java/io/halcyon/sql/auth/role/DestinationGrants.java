@@ -13,8 +13,8 @@ import io.halcyon.sql.error.SqlError;
 import java.util.HashSet;
 import java.util.Set;
 
-/// Executes `GRANT` and `REVOKE` of `USAGE` on destinations. They have no owners, so only superusers
-/// may grant it.
+/// Executes `GRANT` and `REVOKE` of `USAGE` on destinations. They have no owners, so only
+/// superusers may grant it.
 record DestinationGrants(CatalogTransaction transaction, SessionContext session) {
   /// @return the command tag
   String run(GrantDestinations grant) {

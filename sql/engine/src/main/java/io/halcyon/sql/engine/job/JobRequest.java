@@ -15,7 +15,8 @@ import java.util.Map;
 /// @param database the name, not quoted; empty for all
 /// @param tables names as in SQL, quoted where needed
 /// @param prefixes key prefixes in `bytea` syntax
-/// @param options by their lower-case names, without `detached`; empty text if only the name is given
+/// @param options by their lower-case names, without `detached`; empty text if only the name is
+///   given
 /// @param statement the statement's text
 /// @param role the id of the submitter's role; 0 for a trusted client that has none
 public record JobRequest(
@@ -61,7 +62,8 @@ public record JobRequest(
       case "", "true", "on", "1" -> true;
       case "false", "off", "0" -> false;
       default ->
-          throw new SqlError(SqlState.INVALID_PARAMETER_VALUE, option + " requires a Boolean value");
+          throw new SqlError(
+              SqlState.INVALID_PARAMETER_VALUE, option + " requires a Boolean value");
     };
   }
 }
