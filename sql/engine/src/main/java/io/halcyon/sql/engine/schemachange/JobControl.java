@@ -282,11 +282,14 @@ public final class JobControl {
 
   private static boolean isVisibleTo(Job job, PrivilegeChecker user, String name) {
     JobTask task = job.task();
+    if (user.isSuperuser()) {
+      return true;
+    }
+    if (task == null || task.role() == 0) {
+      return job.asker().user().equals(name);
+    }
     RoleDescriptor role = user.role();
-    return user.isSuperuser()
-        || (task == null || task.role() == 0
-            ? job.asker().user().equals(name)
-            : role != null && role.id() == task.role());
+    return role != null && role.id() == task.role();
   }
 
   private static Job required(StorageReads transaction, int id) {
