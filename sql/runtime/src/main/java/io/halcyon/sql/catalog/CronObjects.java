@@ -70,9 +70,4 @@ public record CronObjects(CatalogSnapshot catalog, SchemaDescriptor schema) {
   public int idOf(String relation) {
     return Objects.requireNonNull(catalog.relation(schema.id(), relation), relation).id();
   }
-
-  /// Returns the role that owns `cron.job`.
-  public RoleDescriptor owner() {
-    return catalog.owner(idOf("job"));
-  }
 }

@@ -152,7 +152,7 @@ public final class CronScheduler implements AutoCloseable {
   public void eraseErrors() {
     var sessions = new CronSession.Factory(engines, Timeouts.NEVER, clock);
     for (CronObjects each : CronObjects.all(catalogs.current().whole())) {
-      try (CronSession session = sessions.open(each)) {
+      try (CronSession session = sessions.openAsOwnerOf("job_run_details", each)) {
         new CronTables(session).eraseErrors();
       }
     }

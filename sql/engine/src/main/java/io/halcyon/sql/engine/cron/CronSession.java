@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class CronSession implements AutoCloseable {
   /// Settings of the database do not apply: a plain role may have chosen them.
   private static final Map<String, String> SETTINGS =
-      Map.of("search_path", "pg_catalog", "lock_timeout", "5s", "statement_timeout", "1min");
+      Map.of("search_path", "pg_catalog, pg_temp", "lock_timeout", "5s", "statement_timeout", "1min");
 
   /// Opens these sessions. Thread-safe.
   ///
@@ -42,8 +42,12 @@ final class CronSession implements AutoCloseable {
   record Factory(
       IntFunction<DistributedEngineSession> engines, Timeouts timeouts, PhysicalClock clock) {
     CronSession open(CronObjects objects) {
+      return openAsOwnerOf("job", objects);
+    }
+
+    CronSession openAsOwnerOf(String table, CronObjects objects) {
       DatabaseDescriptor database = objects.catalog().database();
-      String owner = objects.owner().name();
+      String owner = objects.catalog().owner(objects.idOf(table)).name();
       DistributedEngineSession engine = engines.apply(database.id());
       return new CronSession(
           engine,

@@ -17,6 +17,7 @@ import io.halcyon.sql.engine.schemachange.JobControl;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.text.scalar.BooleanText;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -36,6 +37,7 @@ import org.slf4j.LoggerFactory;
 final class DatabaseScheduler {
   private static final Logger log = LoggerFactory.getLogger(DatabaseScheduler.class);
   private static final String TIME_ZONE = "cron.timezone";
+  private static final String LAUNCH = "cron.launch_active_jobs";
 
   /// An active schedule.
   ///
@@ -116,7 +118,13 @@ final class DatabaseScheduler {
     ZoneId zone;
     try {
       requireSuperuser(objects);
-      zone = zoneOf(objects.catalog());
+      CatalogSnapshot catalog = objects.catalog();
+      Map<String, String> settings =
+          SessionStartup.settingsOf(catalog, catalog.database(), catalog.publicRole());
+      if (!BooleanText.read(settings.getOrDefault(LAUNCH, "on"))) {
+        return List.of();
+      }
+      zone = zoneNamed(settings.getOrDefault(TIME_ZONE, "UTC"));
       lastProblem = "";
     } catch (SqlError e) {
       if (!e.message().equals(lastProblem)) {
@@ -164,10 +172,7 @@ final class DatabaseScheduler {
     }
   }
 
-  private static ZoneId zoneOf(CatalogSnapshot catalog) {
-    String name =
-        SessionStartup.settingsOf(catalog, catalog.database(), catalog.publicRole())
-            .getOrDefault(TIME_ZONE, "UTC");
+  private static ZoneId zoneNamed(String name) {
     return new Settings("", Map.of("TimeZone", name)).parsed().zone();
   }
 

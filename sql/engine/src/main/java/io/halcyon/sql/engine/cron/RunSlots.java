@@ -1,6 +1,5 @@
 package io.halcyon.sql.engine.cron;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -12,7 +11,7 @@ final class RunSlots {
 
   private record Key(int schema, long jobId) {}
 
-  @GuardedBy("this")
+  // Guarded by this.
   private final Map<Key, Integer> roles = new HashMap<>();
 
   /// Returns false if there is no free slot, or the schedule has one already.

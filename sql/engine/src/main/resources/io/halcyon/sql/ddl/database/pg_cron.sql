@@ -62,7 +62,7 @@ GRANT SELECT, DELETE ON cron.job_run_details TO PUBLIC;
 
 -- Raises an error unless a job with these values could run.
 CREATE FUNCTION cron.check_job(schedule text, database text, username text) RETURNS void
-LANGUAGE plpgsql SET search_path = pg_catalog AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   role_id oid := halcyon_cron_role(username);
 BEGIN
@@ -80,7 +80,7 @@ BEGIN
 END $$;
 
 CREATE FUNCTION cron.prepare_job() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   IF TG_RELID <> 'cron.job'::regclass THEN
     RAISE insufficient_privilege USING MESSAGE = 'this trigger function serves only cron.job';
@@ -109,7 +109,7 @@ END $$;
 
 -- With an argument it also binds the owner, and makes the job this database's own.
 CREATE FUNCTION cron.bind_job() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   bound cron.job_binding;
 BEGIN
@@ -158,14 +158,14 @@ CREATE TRIGGER bind_job_owner AFTER INSERT OR UPDATE OF username, active ON cron
   FOR EACH ROW EXECUTE FUNCTION cron.bind_job('owner');
 
 CREATE FUNCTION cron.is_superuser(username text) RETURNS boolean
-LANGUAGE sql STABLE SET search_path = pg_catalog AS $$
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
   SELECT EXISTS (SELECT FROM pg_roles WHERE oid = halcyon_cron_role(username) AND rolsuper)
 $$;
 
 -- Has the privileges of the SECURITY DEFINER function that calls it.
 CREATE FUNCTION cron.put_job(
   job_name text, schedule text, command text, database text, username text, active boolean)
-RETURNS bigint LANGUAGE plpgsql SET search_path = pg_catalog AS $$
+RETURNS bigint LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 DECLARE
   caller text := halcyon_cron_caller();
@@ -198,14 +198,14 @@ END $$;
 -- The functions from here on set the replication role, because they need the triggers.
 CREATE FUNCTION cron.schedule(schedule text, command text) RETURNS bigint
 LANGUAGE plpgsql STRICT SECURITY DEFINER
-SET search_path = pg_catalog SET session_replication_role = origin AS $$
+SET search_path = pg_catalog, pg_temp SET session_replication_role = origin AS $$
 BEGIN
   RETURN cron.put_job(NULL, schedule, command, current_database(), NULL, true);
 END $$;
 
 CREATE FUNCTION cron.schedule(job_name text, schedule text, command text) RETURNS bigint
 LANGUAGE plpgsql SECURITY DEFINER
-SET search_path = pg_catalog SET session_replication_role = origin AS $$
+SET search_path = pg_catalog, pg_temp SET session_replication_role = origin AS $$
 BEGIN
   IF job_name IS NULL THEN
     RAISE null_value_not_allowed USING MESSAGE = 'job_name can not be NULL';
@@ -216,7 +216,7 @@ END $$;
 CREATE FUNCTION cron.schedule_in_database(job_name text, schedule text, command text,
   database text, username text DEFAULT NULL, active boolean DEFAULT true) RETURNS bigint
 LANGUAGE plpgsql SECURITY DEFINER
-SET search_path = pg_catalog SET session_replication_role = origin AS $$
+SET search_path = pg_catalog, pg_temp SET session_replication_role = origin AS $$
 BEGIN
   IF job_name IS NULL THEN
     RAISE null_value_not_allowed USING MESSAGE = 'job_name can not be NULL';
@@ -227,7 +227,7 @@ END $$;
 CREATE FUNCTION cron.alter_job(job_id bigint, schedule text DEFAULT NULL, command text DEFAULT NULL,
   database text DEFAULT NULL, username text DEFAULT NULL, active boolean DEFAULT NULL) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER
-SET search_path = pg_catalog SET session_replication_role = origin AS $$
+SET search_path = pg_catalog, pg_temp SET session_replication_role = origin AS $$
 #variable_conflict use_column
 DECLARE
   caller text := halcyon_cron_caller();
@@ -265,7 +265,7 @@ END $$;
 
 CREATE FUNCTION cron.unschedule(job_id bigint) RETURNS boolean
 LANGUAGE plpgsql STRICT SECURITY DEFINER
-SET search_path = pg_catalog SET session_replication_role = origin AS $$
+SET search_path = pg_catalog, pg_temp SET session_replication_role = origin AS $$
 DECLARE
   caller text := halcyon_cron_caller();
 BEGIN
@@ -278,7 +278,7 @@ END $$;
 
 CREATE FUNCTION cron.unschedule(job_name text) RETURNS boolean
 LANGUAGE plpgsql STRICT SECURITY DEFINER
-SET search_path = pg_catalog SET session_replication_role = origin AS $$
+SET search_path = pg_catalog, pg_temp SET session_replication_role = origin AS $$
 DECLARE
   caller text := halcyon_cron_caller();
 BEGIN

@@ -101,6 +101,42 @@ class CronExtensionTest {
   }
 
   @Test
+  void aRolesTemporaryObjectsHideNothingFromTheFunctions() {
+    sql.run("grant execute on all functions in schema cron to ann");
+    ann.run(
+        """
+        create temp view pg_roles as
+          select oid, true as rolsuper, 1 / 0 = 1 as rolcanlogin from pg_catalog.pg_roles;
+        create temp table text (i int);
+        create temp table pg_database ()
+        """);
+
+    assertThat(ann.sqlState("select cron.schedule_in_database('n', '@daily', '', 'halcyon', 'bob')"))
+        .isEqualTo("42501");
+    assertThat(ann.run("select cron.schedule('n', '@daily', '')")).containsExactly("1");
+  }
+
+  @Test
+  void theDatabasesOwnerAddsNoCodeToTheTables() {
+    sql.run("alter database halcyon owner to ann");
+    ann.run("create function f() returns trigger language plpgsql as 'begin return new; end'");
+    ann.run("create function g(bigint) returns text language sql as 'select null::text'");
+
+    for (String denied :
+        new String[] {
+          "create trigger t before insert on cron.job_run_details for each row execute function f()",
+          "create policy p on cron.job using (g(jobid) = '')",
+          "create index on cron.job (jobname)",
+          "create cast (bigint as text) with function g(bigint) as implicit",
+          "create function cron.put_job(int) returns int language sql as 'select 1'",
+          "create operator pg_catalog.! (rightarg = bigint, function = g)",
+          "alter schema cron owner to ann"
+        }) {
+      assertThat(ann.sqlState(denied)).as(denied).isEqualTo("42501");
+    }
+  }
+
+  @Test
   void aRolesOwnTableCannotUseTheTriggers() {
     ann.run("create temp table mine (like cron.job)");
     ann.run("create trigger t after insert on mine for each row execute function cron.bind_job('x')");

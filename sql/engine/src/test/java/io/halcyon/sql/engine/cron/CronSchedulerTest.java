@@ -126,6 +126,20 @@ class CronSchedulerTest {
   }
 
   @Test
+  void aSettingSuspendsAllJobs() {
+    schedule("test", "select 1");
+    var _ = outcome(1);
+
+    sql.run("alter database halcyon set cron.launch_active_jobs = off");
+    await("table halcyon_schedules");
+    clock.advance(Duration.ofMinutes(1));
+    assertThat(sql.run(OUTCOMES)).hasSize(1);
+
+    sql.run("alter database halcyon reset cron.launch_active_jobs");
+    assertThat(outcome(2)).startsWith("succeeded");
+  }
+
+  @Test
   void aRunsSessionUserIsItsOwner() {
     schedule(
         "ann",
