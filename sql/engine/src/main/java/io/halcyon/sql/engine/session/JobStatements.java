@@ -95,6 +95,10 @@ record JobStatements(JobControl jobs, CurrentTransaction current) {
             Job.Submitter.of(context, transaction.snapshot().database().id()),
             role == null ? 0 : role.id(),
             user.isSuperuser());
+    if (current.isFenced() && transaction.readTimestamp() > current.commitDeadline()) {
+      throw new SqlError(
+          SqlState.QUERY_CANCELED, "canceling " + start.tag() + " because the run's lease has expired");
+    }
     // The job has transactions of its own, and a restore waits for those that use the catalog.
     current.discard();
     JobRequest.Starter starter = jobs.runners().starter(start.action());
