@@ -38,7 +38,8 @@ public record ScheduledSessions(SqlServices services) implements RunSessions {
     try {
       Signals signals = new Signals(onCancel);
       return new Listed(
-          services.session(caller, ClientConnection.local(), database, SETTINGS, processId, signals),
+          services.session(
+              caller, ClientConnection.local(), database, SETTINGS, processId, signals),
           slot);
     } catch (RuntimeException e) {
       slot.close();

@@ -39,9 +39,13 @@ record ScheduleParser(String text) {
   private static final Range DAY = new Range("day of the month", 1, 31, List.of());
   private static final Range MONTH =
       new Range(
-          "month", 1, 12, List.of("jan feb mar apr may jun jul aug sep oct nov dec".split(" ", -1)));
+          "month",
+          1,
+          12,
+          List.of("jan feb mar apr may jun jul aug sep oct nov dec".split(" ", -1)));
   private static final Range WEEKDAY =
-      new Range("day of the week", 0, SUNDAY, List.of("sun mon tue wed thu fri sat".split(" ", -1)));
+      new Range(
+          "day of the week", 0, SUNDAY, List.of("sun mon tue wed thu fri sat".split(" ", -1)));
 
   Schedule parse() {
     if (text.length() > LENGTH_MAX) {
@@ -95,7 +99,8 @@ record ScheduleParser(String text) {
     int last = from == null ? range.max() : to == null ? first : value(to, range);
     int step = every == null ? 1 : Integer.parseInt(every);
     if (step == 0 || (every != null && from != null && to == null)) {
-      throw invalid("The step in \"%s\" must be positive, and follow * or a range.".formatted(item));
+      throw invalid(
+          "The step in \"%s\" must be positive, and follow * or a range.".formatted(item));
     }
     if (first > last) {
       throw invalid("The range \"%s\" is descending.".formatted(item));

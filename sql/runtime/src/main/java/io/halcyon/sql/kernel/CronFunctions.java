@@ -26,10 +26,12 @@ final class CronFunctions {
             Objects.requireNonNullElse(
                 session.services().routineScope().definerCaller(), session.user()));
     table.any(
-        "halcyon_cron_role", (a, session) -> roleId((String) Objects.requireNonNull(a[0]), session));
+        "halcyon_cron_role",
+        (a, session) -> roleId((String) Objects.requireNonNull(a[0]), session));
     table.any(
         "halcyon_cron_origin",
-        (a, session) -> session.services().inspection().origin((Long) Objects.requireNonNull(a[0])));
+        (a, session) ->
+            session.services().inspection().origin((Long) Objects.requireNonNull(a[0])));
   }
 
   /// Without authentication, a login that has no role acts as the bootstrap superuser.

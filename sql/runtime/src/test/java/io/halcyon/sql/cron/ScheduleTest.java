@@ -80,10 +80,28 @@ class ScheduleTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "", "* * * *", "* * * * * *", "60 * * * *", "* 24 * * *", "* * 0 * *", "* * 32 * *",
-        "* * * 0 *", "* * * * 8", "5-1 * * * *", "*/0 * * * *", "5/10 * * * *", "1, * * * *",
-        "* * * january *", "mon * * * *", "$ * * * *", "? * * * *", "@DAILY", "0 seconds",
-        "60 seconds", "5 minutes", "99999999999 * * * *"
+        "",
+        "* * * *",
+        "* * * * * *",
+        "60 * * * *",
+        "* 24 * * *",
+        "* * 0 * *",
+        "* * 32 * *",
+        "* * * 0 *",
+        "* * * * 8",
+        "5-1 * * * *",
+        "*/0 * * * *",
+        "5/10 * * * *",
+        "1, * * * *",
+        "* * * january *",
+        "mon * * * *",
+        "$ * * * *",
+        "? * * * *",
+        "@DAILY",
+        "0 seconds",
+        "60 seconds",
+        "5 minutes",
+        "99999999999 * * * *"
       })
   void refusesAMistake(String schedule) {
     assertThatThrownBy(() -> Schedule.parse(schedule))

@@ -146,9 +146,12 @@ class ScheduledSqlIT {
       assertOffUntilActivated(copy, "copied");
       run(copy, "select cron.alter_job(1, command := 'insert into t values (2)')");
     }
-    Eventually.holds("no run is connected", () -> tryAdmin("alter database copied rename to moved"));
+    Eventually.holds(
+        "no run is connected", () -> tryAdmin("alter database copied rename to moved"));
     try (Connection moved = connect(cluster, "moved")) {
-      await(moved, "count(*) > 0 from cron.job_run_details where database = 'moved' and status = 'succeeded'");
+      await(
+          moved,
+          "count(*) > 0 from cron.job_run_details where database = 'moved' and status = 'succeeded'");
       await(moved, "database = 'moved' from cron.job");
       run(moved, "drop extension pg_cron");
     }

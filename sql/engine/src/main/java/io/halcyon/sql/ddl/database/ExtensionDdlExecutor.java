@@ -22,9 +22,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Executes DDL on extensions, with which migrations and dumps often begin. Extensions are built
-/// in, so no code is installed or removed (see {@link Extension}), except for {@link CronExtension}.
-/// A schema only records the
-/// extensions created in it, so that dumps include them.
+/// in, so no code is installed or removed (see {@link Extension}), except for {@link
+/// CronExtension}. A schema only records the extensions created in it, so that dumps include them.
 public record ExtensionDdlExecutor(CatalogEditor editor) {
   public String create(ObjectStatement.CreateExtension create) {
     Extension extension = Extension.named(create.name()).orElseThrow(() -> missing(create.name()));

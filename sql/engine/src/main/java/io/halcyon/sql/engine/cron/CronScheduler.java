@@ -133,7 +133,8 @@ public final class CronScheduler implements AutoCloseable {
       Duration longest =
           scheduler.hasActiveSchedules() ? interval : interval.multipliedBy(IDLE_FACTOR);
       long nanos =
-          Math.clamp(scheduler.untilNextDue(polled).orElse(longest).toMillis(), 0, longest.toMillis())
+          Math.clamp(
+                  scheduler.untilNextDue(polled).orElse(longest).toMillis(), 0, longest.toMillis())
               * 1_000_000;
       var _ = runsEnded.tryAcquire(nanos, TimeUnit.NANOSECONDS);
       // The pause also gathers the ends of several runs into one poll.

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 final class CronSession implements AutoCloseable {
   /// Settings of the database do not apply: a plain role may have chosen them.
   private static final Map<String, String> SETTINGS =
-      Map.of("search_path", "pg_catalog, pg_temp", "lock_timeout", "5s", "statement_timeout", "1min");
+      Map.of(
+          "search_path", "pg_catalog, pg_temp", "lock_timeout", "5s", "statement_timeout", "1min");
 
   /// Opens these sessions. Thread-safe.
   ///
@@ -136,7 +137,8 @@ final class CronSession implements AutoCloseable {
 
   /// Reads or writes keys in the transaction.
   <R extends @Nullable Object> R withStorage(Function<StorageTransaction, R> work) {
-    StorageTransaction storage = engine.transactionForJob(session.context(), Scope.EXPLICIT).storage();
+    StorageTransaction storage =
+        engine.transactionForJob(session.context(), Scope.EXPLICIT).storage();
     return engine.scope().call(() -> work.apply(storage));
   }
 

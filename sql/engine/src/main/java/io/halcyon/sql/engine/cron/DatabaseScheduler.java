@@ -145,8 +145,7 @@ final class DatabaseScheduler {
     Instant now = now();
     for (Planned each : planned) {
       if (each.due() != null && !each.due().isAfter(now) && each.stored().mayStart()) {
-        claims.start(
-            new RunClaims.Due(objects, origin, each.stored(), each.due(), zone), onRunEnd);
+        claims.start(new RunClaims.Due(objects, origin, each.stored(), each.due(), zone), onRunEnd);
       }
     }
     return planned;

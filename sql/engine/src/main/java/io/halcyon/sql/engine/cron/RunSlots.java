@@ -3,8 +3,8 @@ package io.halcyon.sql.engine.cron;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Bounds the runs that one process starts. A role gets half of the slots at most, so that its
-/// jobs cannot keep all others from running. Thread-safe.
+/// Bounds the runs that one process starts. A role gets half of the slots at most, so that its jobs
+/// cannot keep all others from running. Thread-safe.
 final class RunSlots {
   static final int RUNS_MAX = 32;
   static final int RUNS_PER_ROLE_MAX = RUNS_MAX / 2;

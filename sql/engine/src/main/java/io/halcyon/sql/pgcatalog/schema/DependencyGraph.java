@@ -202,7 +202,8 @@ public final class DependencyGraph {
       ObjectAddress own = EXTENSION.at(Extension.PG_CRON.oid());
       add(SCHEMA.at(cron.schema().id()), own, MEMBER);
       cron.members()
-          .forEach(each -> add((each instanceof Relation ? RELATION : FUNCTION).at(each.id()), own, MEMBER));
+          .forEach(each ->
+              add((each instanceof Relation ? RELATION : FUNCTION).at(each.id()), own, MEMBER));
     }
   }
 

@@ -77,7 +77,8 @@ class CronExtensionTest {
 
     assertThat(ann.sqlState("select cron.alter_job(1, command := '')")).isEqualTo("42704");
     assertThat(ann.sqlState("select cron.alter_job(2, username := 'bob')")).isEqualTo("42501");
-    assertThat(ann.sqlState("select cron.schedule_in_database('m', '@daily', '', 'halcyon', 'bob')"))
+    assertThat(
+            ann.sqlState("select cron.schedule_in_database('m', '@daily', '', 'halcyon', 'bob')"))
         .isEqualTo("42501");
     assertThat(sql.run("select username, schedule, active from cron.job order by jobid"))
         .containsExactly("bob,@daily,f", "ann,@hourly,f");
@@ -111,7 +112,8 @@ class CronExtensionTest {
         create temp table pg_database ()
         """);
 
-    assertThat(ann.sqlState("select cron.schedule_in_database('n', '@daily', '', 'halcyon', 'bob')"))
+    assertThat(
+            ann.sqlState("select cron.schedule_in_database('n', '@daily', '', 'halcyon', 'bob')"))
         .isEqualTo("42501");
     assertThat(ann.run("select cron.schedule('n', '@daily', '')")).containsExactly("1");
   }
@@ -139,9 +141,12 @@ class CronExtensionTest {
   @Test
   void aRolesOwnTableCannotUseTheTriggers() {
     ann.run("create temp table mine (like cron.job)");
-    ann.run("create trigger t after insert on mine for each row execute function cron.bind_job('x')");
+    ann.run(
+        "create trigger t after insert on mine for each row execute function cron.bind_job('x')");
 
-    assertThat(ann.sqlState("insert into mine values (1, '@daily', '', '', 1, 'halcyon', 'bob', true)"))
+    assertThat(
+            ann.sqlState(
+                "insert into mine values (1, '@daily', '', '', 1, 'halcyon', 'bob', true)"))
         .isEqualTo("42501");
   }
 
@@ -153,16 +158,26 @@ class CronExtensionTest {
     String inDatabase = "select cron.schedule_in_database('n', '@daily', '', %s)";
 
     Map.of(
-            "select cron.schedule('61 * * * *', '')", "22023",
-            "select cron.schedule('@reboot', '')", "0A000",
-            "select cron.schedule('n', '@daily', null)", "22004",
-            "select cron.schedule('@daily', repeat('x', 70000))", "54000",
-            "update cron.job set schedule = 'often'", "22023",
-            "update cron.job set nodename = 'elsewhere'", "0A000",
-            inDatabase.formatted("'missing'"), "3D000",
-            inDatabase.formatted("'closed', 'ann'"), "42501",
-            inDatabase.formatted("'halcyon', 'missing'"), "42704",
-            inDatabase.formatted("'halcyon', 'nobody'"), "28000")
+            "select cron.schedule('61 * * * *', '')",
+            "22023",
+            "select cron.schedule('@reboot', '')",
+            "0A000",
+            "select cron.schedule('n', '@daily', null)",
+            "22004",
+            "select cron.schedule('@daily', repeat('x', 70000))",
+            "54000",
+            "update cron.job set schedule = 'often'",
+            "22023",
+            "update cron.job set nodename = 'elsewhere'",
+            "0A000",
+            inDatabase.formatted("'missing'"),
+            "3D000",
+            inDatabase.formatted("'closed', 'ann'"),
+            "42501",
+            inDatabase.formatted("'halcyon', 'missing'"),
+            "42704",
+            inDatabase.formatted("'halcyon', 'nobody'"),
+            "28000")
         .forEach((text, state) -> assertThat(sql.sqlState(text)).as(text).isEqualTo(state));
   }
 

@@ -220,7 +220,9 @@ class CronSchedulerTest {
       long until = storage.now + HlcTimestamp.packMillis(SchedulerRunner.LEASE.toMillis());
       Eventually.holds(
           "a renewal",
-          () -> storage.readSnapshot(JobStore::runs).values().stream().allMatch(run -> run.until() == until));
+          () ->
+              storage.readSnapshot(JobStore::runs).values().stream()
+                  .allMatch(run -> run.until() == until));
     }
     proceed.release();
   }
@@ -252,8 +254,12 @@ class CronSchedulerTest {
   @Test
   void aRoleGetsHalfOfTheSlots() {
     holdRuns();
-    sql.run("select cron.schedule('@daily', '') from generate_series(1, 20)");
-    started.acquireUninterruptibly(RunSlots.RUNS_PER_ROLE_MAX);
+    // One by one, because concurrent claims would need storage that detects conflicts.
+    for (int i = 0; i < RunSlots.RUNS_PER_ROLE_MAX; i++) {
+      sql.run("select cron.schedule('@daily', '')");
+      started.acquireUninterruptibly();
+    }
+    sql.run("select cron.schedule('@daily', '') from generate_series(1, 4)");
 
     schedule("ann", "");
     started.acquireUninterruptibly();

@@ -13,9 +13,15 @@ import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
 import io.halcyon.sql.settings.Settings;
+import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.text.scalar.Calendar;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// An engine on in-memory storage that runs schedules, as a router's does.
 final class SchedulerRunner implements RunSessions, AutoCloseable {
@@ -33,7 +39,7 @@ final class SchedulerRunner implements RunSessions, AutoCloseable {
     this.clock = clock;
     this.engine =
         new DistributedSqlEngine(
-            storage,
+            withAtomicTransactions(storage),
             new EngineConfig(
                 usual.statementBytesMax(),
                 usual.memoryBytesMax(),
@@ -46,6 +52,32 @@ final class SchedulerRunner implements RunSessions, AutoCloseable {
             clock);
     engine.schedules().start(this);
     engine.jobs().start();
+  }
+
+  /// The storage detects no conflicts, on which takeovers and renewals rely. Its commits take its
+  /// monitor, so none falls within a transaction that holds it.
+  private static Storage withAtomicTransactions(InMemoryStorage storage) {
+    return (Storage)
+        Proxy.newProxyInstance(
+            Storage.class.getClassLoader(),
+            new Class<?>[] {Storage.class},
+            (_, method, arguments) -> {
+              if (!Set.of("transact", "update").contains(method.getName())) {
+                return call(storage, method, arguments);
+              }
+              synchronized (storage) {
+                return call(storage, method, arguments);
+              }
+            });
+  }
+
+  private static @Nullable Object call(
+      Storage storage, Method method, Object @Nullable [] arguments) throws Throwable {
+    try {
+      return method.invoke(storage, arguments);
+    } catch (InvocationTargetException e) {
+      throw e.getTargetException();
+    }
   }
 
   @Override
