@@ -184,6 +184,7 @@ class ScheduledSqlIT {
   }
 
   @Test
+  @Tag("release")
   void aRestoredClusterStartsWithItsSchedulesOff(@TempDir Path directory) throws Exception {
     run(sql, "select cron.schedule('1 second', 'insert into t values (1)')");
     await(sql, "count(*) > 0 from t");

@@ -14,6 +14,11 @@ import java.util.HexFormat;
 public final class StorageOrigin {
   private StorageOrigin() {}
 
+  /// Returns whether {@link #of} may have been called in this cluster. Costs one request.
+  public static boolean isInUse(Storage storage) {
+    return storage.mayHave(CatalogIndex.CLUSTER_NONCE.key().toBytes());
+  }
+
   /// Blocks. Requires a finalized upgrade.
   public static String of(Storage storage, SequenceDescriptor sequence) {
     byte[] key = CatalogIndex.CLUSTER_NONCE.key().distributedBy(0, 0).toBytes();

@@ -6,6 +6,7 @@ import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CronObjects;
 import io.halcyon.sql.catalog.store.ScheduleReport;
+import io.halcyon.sql.catalog.store.StorageOrigin;
 import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.schemachange.JobControl;
@@ -27,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Runs the schedules of all databases that have the extension `pg_cron`, each on its own thread.
-/// Every process has one, and none is the leader. Without the extension it costs one read of the
-/// catalog's version per job lease. Thread-safe.
+/// Every process has one, and none is the leader. Until the extension is used it costs one request
+/// per job lease. Thread-safe.
 public final class CronScheduler implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(CronScheduler.class);
   private static final int POLLS_PER_LEASE = 15;
@@ -81,7 +82,8 @@ public final class CronScheduler implements AutoCloseable {
         interval,
         round -> {
           // A process without clients would otherwise never learn of the extension.
-          discover(round % POLLS_PER_LEASE == 1 ? catalogs.current() : catalogs.cached());
+          boolean refresh = round % POLLS_PER_LEASE == 1 && StorageOrigin.isInUse(storage);
+          discover(refresh ? catalogs.current() : catalogs.cached());
           for (int schema : installed.keySet()) {
             var _ = databases.computeIfAbsent(schema, _ -> startPolling(schema, sessions, claims));
           }

@@ -126,6 +126,17 @@ class CronSchedulerTest {
   }
 
   @Test
+  void aRouterWithoutClientsContinuesTheSchedule() {
+    schedule("test", "select 1");
+    var _ = outcome(1);
+    router.close();
+
+    try (var _ = new SchedulerRunner(storage, clock)) {
+      assertThat(nextOutcome()).startsWith("succeeded");
+    }
+  }
+
+  @Test
   void aSettingSuspendsAllJobs() {
     schedule("test", "select 1");
     var _ = outcome(1);
