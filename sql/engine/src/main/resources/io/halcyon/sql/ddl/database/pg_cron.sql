@@ -128,9 +128,14 @@ BEGIN
   IF NEW.active AND NEW.nodename !~ '^(|localhost|127\.0\.0\.1|::1|/.*)$' THEN
     RAISE feature_not_supported USING MESSAGE = 'a job on another server is not supported';
   END IF;
-  IF TG_OP = 'INSERT' AND (SELECT count(*) FROM cron.job WHERE username = NEW.username) > 1000 THEN
-    RAISE program_limit_exceeded USING
-      MESSAGE = format('role "%s" cannot have more than 1000 jobs in one cron.job', NEW.username);
+  -- A count conflicts with every concurrent change, so skip it while the table is too small.
+  IF TG_OP = 'INSERT' AND NEW.jobid > 1000 THEN
+    IF pg_table_size('cron.job') > 40000 THEN
+      IF (SELECT count(*) FROM cron.job WHERE username = NEW.username) > 1000 THEN
+        RAISE program_limit_exceeded USING
+          MESSAGE = format('role "%s" cannot have more than 1000 jobs in one cron.job', NEW.username);
+      END IF;
+    END IF;
   END IF;
   SELECT * INTO bound FROM cron.job_binding WHERE jobid = NEW.jobid;
   IF TG_NARGS > 0 THEN

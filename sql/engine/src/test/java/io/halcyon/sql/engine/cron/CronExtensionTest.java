@@ -2,6 +2,7 @@ package io.halcyon.sql.engine.cron;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.SessionRunner;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -179,6 +180,24 @@ class CronExtensionTest {
             inDatabase.formatted("'halcyon', 'nobody'"),
             "28000")
         .forEach((text, state) -> assertThat(sql.sqlState(text)).as(text).isEqualTo(state));
+  }
+
+  @Test
+  void aRolesJobsAreLimitedButCountedOnlyInALargeTable() {
+    sql.run("set session_replication_role = replica");
+    sql.run(
+        """
+        insert into cron.job (jobid, schedule, command, username)
+        select i, '@daily', '', 'ann' from generate_series(2001, 2999) i
+        """);
+    InMemoryStorage.Counts counts = sql.storage.count();
+    sql.run("select cron.schedule('@daily', '')");
+    assertThat(counts.rowsRead + counts.rowsEvaluated).isLessThan(999);
+
+    sql.run("select setval('cron.jobid_seq', 3000)");
+    ann.run("select cron.schedule('@daily', '')");
+
+    assertThat(ann.sqlState("select cron.schedule('@daily', '')")).isEqualTo("54000");
   }
 
   @Test
