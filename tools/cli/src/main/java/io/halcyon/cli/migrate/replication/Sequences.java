@@ -15,7 +15,8 @@ final class Sequences {
   private static final int AT_A_TIME = 100;
   private static final String ALL =
       "select n.nspname, c.relname from pg_class c join pg_namespace n on n.oid = c.relnamespace"
-          + " where c.relkind = 'S' and "
+          + " where c.relkind = 'S' and c.oid not in (select objid from pg_depend"
+          + " where classid = 'pg_class'::regclass and deptype = 'e') and "
           + Sql.USER_SCHEMA;
 
   /// Each sequence with the table that owns it, whether it cycles, and whether it descends.

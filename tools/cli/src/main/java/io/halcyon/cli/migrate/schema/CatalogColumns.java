@@ -63,7 +63,8 @@ final class CatalogColumns {
           new Rows(
               "pg_namespace",
               "'schema ' || s.nspname",
-              "join schemas s on s.oid = x.oid",
+              "join schemas s on s.oid = x.oid where s.oid not in"
+                  + " (select objid from members where classid = 'pg_namespace'::regclass)",
               Map.of(
                   "owner",
                   """

@@ -50,6 +50,7 @@ public final class CatalogQueries {
               else 'owner ' || pg_get_userbyid(nspowner) end,
             'n', pg_get_userbyid(nspowner)::text, coalesce(array_to_string(nspacl, ' '), 'default')
           from schemas
+          where oid not in (select objid from members where classid = 'pg_namespace'::regclass)
           union all
           select 'relation', label,
             coalesce((select min(t.name) from pg_depend d join relations t on t.oid = refobjid
