@@ -80,7 +80,10 @@ final class SnapshotCopy {
       DatabaseCopyRunner engine,
       RunningJob<DatabaseCopy> job,
       StorageTransaction snapshot,
+<<<<<<< HEAD
       long timestamp,
+=======
+>>>>>>> feeds
       TemplateCopy template) {
     this.engine = engine;
     this.storage = engine.storage();
@@ -126,7 +129,12 @@ final class SnapshotCopy {
       var allocated = StorageIdAllocator.allocateShadows(transaction, template.locations());
       storageIds.putAll(allocated);
       return progress.withCheckpoint(
+<<<<<<< HEAD
           new CopyCheckpoint(timestamp, List.copyOf(allocated.values()), 0, restarts));
+=======
+          new CopyCheckpoint(
+              snapshot.readTimestamp(), List.copyOf(allocated.values()), 0, restarts));
+>>>>>>> feeds
     });
     renewalDueNanos = nanos() + RENEWAL_INTERVAL.toNanos();
     copyKeys();

@@ -63,7 +63,10 @@ record JobStatements(JobControl jobs, CurrentTransaction current) {
   }
 
   private Rows start(
-      StartJob start, PrivilegeChecker user, EngineTransaction transaction, SessionContext context) {
+      StartJob start,
+      PrivilegeChecker user,
+      EngineTransaction transaction,
+      SessionContext context) {
     if (user.role() == null && !user.isSuperuser()) {
       // A job without a role is that of a trusted client.
       throw new SqlError(
@@ -88,7 +91,9 @@ record JobStatements(JobControl jobs, CurrentTransaction current) {
             start.destination(),
             start.path(),
             Objects.requireNonNullElse(start.database(), ""),
-            start.tables().stream().map(table -> name(start, table.parts(), transaction.view(context))).toList(),
+            start.tables().stream()
+                .map(table -> name(start, table.parts(), transaction.view(context)))
+                .toList(),
             start.prefixes(),
             options,
             Printer.print(start),
@@ -97,7 +102,8 @@ record JobStatements(JobControl jobs, CurrentTransaction current) {
             user.isSuperuser());
     if (current.isFenced() && transaction.readTimestamp() > current.commitDeadline()) {
       throw new SqlError(
-          SqlState.QUERY_CANCELED, "canceling " + start.tag() + " because the run's lease has expired");
+          SqlState.QUERY_CANCELED,
+          "canceling " + start.tag() + " because the run's lease has expired");
     }
     // The job has transactions of its own, and a restore waits for those that use the catalog.
     current.discard();
@@ -128,7 +134,8 @@ record JobStatements(JobControl jobs, CurrentTransaction current) {
     Relation found = view.find(written);
     if (found == null) {
       throw new SqlError(
-          SqlState.UNDEFINED_TABLE, "relation \"%s\" does not exist".formatted(String.join(".", written)));
+          SqlState.UNDEFINED_TABLE,
+          "relation \"%s\" does not exist".formatted(String.join(".", written)));
     }
     String schema = view.snapshot().schemaName(found.schema());
     if (database.id() != DatabaseDescriptor.FIRST_ID) {
