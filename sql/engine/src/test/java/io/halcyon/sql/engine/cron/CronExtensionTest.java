@@ -2,6 +2,7 @@ package io.halcyon.sql.engine.cron;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.SessionRunner;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -77,7 +78,8 @@ class CronExtensionTest {
 
     assertThat(ann.sqlState("select cron.alter_job(1, command := '')")).isEqualTo("42704");
     assertThat(ann.sqlState("select cron.alter_job(2, username := 'bob')")).isEqualTo("42501");
-    assertThat(ann.sqlState("select cron.schedule_in_database('m', '@daily', '', 'halcyon', 'bob')"))
+    assertThat(
+            ann.sqlState("select cron.schedule_in_database('m', '@daily', '', 'halcyon', 'bob')"))
         .isEqualTo("42501");
     assertThat(sql.run("select username, schedule, active from cron.job order by jobid"))
         .containsExactly("bob,@daily,f", "ann,@hourly,f");
@@ -101,11 +103,51 @@ class CronExtensionTest {
   }
 
   @Test
+  void aRolesTemporaryObjectsHideNothingFromTheFunctions() {
+    sql.run("grant execute on all functions in schema cron to ann");
+    ann.run(
+        """
+        create temp view pg_roles as
+          select oid, true as rolsuper, 1 / 0 = 1 as rolcanlogin from pg_catalog.pg_roles;
+        create temp table text (i int);
+        create temp table pg_database ()
+        """);
+
+    assertThat(
+            ann.sqlState("select cron.schedule_in_database('n', '@daily', '', 'halcyon', 'bob')"))
+        .isEqualTo("42501");
+    assertThat(ann.run("select cron.schedule('n', '@daily', '')")).containsExactly("1");
+  }
+
+  @Test
+  void theDatabasesOwnerAddsNoCodeToTheTables() {
+    sql.run("alter database halcyon owner to ann");
+    ann.run("create function f() returns trigger language plpgsql as 'begin return new; end'");
+    ann.run("create function g(bigint) returns text language sql as 'select null::text'");
+
+    for (String denied :
+        new String[] {
+          "create trigger t before insert on cron.job_run_details for each row execute function f()",
+          "create policy p on cron.job using (g(jobid) = '')",
+          "create index on cron.job (jobname)",
+          "create cast (bigint as text) with function g(bigint) as implicit",
+          "create function cron.put_job(int) returns int language sql as 'select 1'",
+          "create operator pg_catalog.! (rightarg = bigint, function = g)",
+          "alter schema cron owner to ann"
+        }) {
+      assertThat(ann.sqlState(denied)).as(denied).isEqualTo("42501");
+    }
+  }
+
+  @Test
   void aRolesOwnTableCannotUseTheTriggers() {
     ann.run("create temp table mine (like cron.job)");
-    ann.run("create trigger t after insert on mine for each row execute function cron.bind_job('x')");
+    ann.run(
+        "create trigger t after insert on mine for each row execute function cron.bind_job('x')");
 
-    assertThat(ann.sqlState("insert into mine values (1, '@daily', '', '', 1, 'halcyon', 'bob', true)"))
+    assertThat(
+            ann.sqlState(
+                "insert into mine values (1, '@daily', '', '', 1, 'halcyon', 'bob', true)"))
         .isEqualTo("42501");
   }
 
@@ -117,17 +159,45 @@ class CronExtensionTest {
     String inDatabase = "select cron.schedule_in_database('n', '@daily', '', %s)";
 
     Map.of(
-            "select cron.schedule('61 * * * *', '')", "22023",
-            "select cron.schedule('@reboot', '')", "0A000",
-            "select cron.schedule('n', '@daily', null)", "22004",
-            "select cron.schedule('@daily', repeat('x', 70000))", "54000",
-            "update cron.job set schedule = 'often'", "22023",
-            "update cron.job set nodename = 'elsewhere'", "0A000",
-            inDatabase.formatted("'missing'"), "3D000",
-            inDatabase.formatted("'closed', 'ann'"), "42501",
-            inDatabase.formatted("'halcyon', 'missing'"), "42704",
-            inDatabase.formatted("'halcyon', 'nobody'"), "28000")
+            "select cron.schedule('61 * * * *', '')",
+            "22023",
+            "select cron.schedule('@reboot', '')",
+            "0A000",
+            "select cron.schedule('n', '@daily', null)",
+            "22004",
+            "select cron.schedule('@daily', repeat('x', 70000))",
+            "54000",
+            "update cron.job set schedule = 'often'",
+            "22023",
+            "update cron.job set nodename = 'elsewhere'",
+            "0A000",
+            inDatabase.formatted("'missing'"),
+            "3D000",
+            inDatabase.formatted("'closed', 'ann'"),
+            "42501",
+            inDatabase.formatted("'halcyon', 'missing'"),
+            "42704",
+            inDatabase.formatted("'halcyon', 'nobody'"),
+            "28000")
         .forEach((text, state) -> assertThat(sql.sqlState(text)).as(text).isEqualTo(state));
+  }
+
+  @Test
+  void aRolesJobsAreLimitedButCountedOnlyInALargeTable() {
+    sql.run("set session_replication_role = replica");
+    sql.run(
+        """
+        insert into cron.job (jobid, schedule, command, username)
+        select i, '@daily', '', 'ann' from generate_series(2001, 2999) i
+        """);
+    InMemoryStorage.Counts counts = sql.storage.count();
+    sql.run("select cron.schedule('@daily', '')");
+    assertThat(counts.rowsRead + counts.rowsEvaluated).isLessThan(999);
+
+    sql.run("select setval('cron.jobid_seq', 3000)");
+    ann.run("select cron.schedule('@daily', '')");
+
+    assertThat(ann.sqlState("select cron.schedule('@daily', '')")).isEqualTo("54000");
   }
 
   @Test

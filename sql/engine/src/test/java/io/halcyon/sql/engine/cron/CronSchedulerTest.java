@@ -126,6 +126,31 @@ class CronSchedulerTest {
   }
 
   @Test
+  void aRouterWithoutClientsContinuesTheSchedule() {
+    schedule("test", "select 1");
+    var _ = outcome(1);
+    router.close();
+
+    try (var _ = new SchedulerRunner(storage, clock)) {
+      assertThat(nextOutcome()).startsWith("succeeded");
+    }
+  }
+
+  @Test
+  void aSettingSuspendsAllJobs() {
+    schedule("test", "select 1");
+    var _ = outcome(1);
+
+    sql.run("alter database halcyon set cron.launch_active_jobs = off");
+    await("table halcyon_schedules");
+    clock.advance(Duration.ofMinutes(1));
+    assertThat(sql.run(OUTCOMES)).hasSize(1);
+
+    sql.run("alter database halcyon reset cron.launch_active_jobs");
+    assertThat(outcome(2)).startsWith("succeeded");
+  }
+
+  @Test
   void aRunsSessionUserIsItsOwner() {
     schedule(
         "ann",
@@ -206,7 +231,9 @@ class CronSchedulerTest {
       long until = storage.now + HlcTimestamp.packMillis(SchedulerRunner.LEASE.toMillis());
       Eventually.holds(
           "a renewal",
-          () -> storage.readSnapshot(JobStore::runs).values().stream().allMatch(run -> run.until() == until));
+          () ->
+              storage.readSnapshot(JobStore::runs).values().stream()
+                  .allMatch(run -> run.until() == until));
     }
     proceed.release();
   }
@@ -238,8 +265,12 @@ class CronSchedulerTest {
   @Test
   void aRoleGetsHalfOfTheSlots() {
     holdRuns();
-    sql.run("select cron.schedule('@daily', '') from generate_series(1, 20)");
-    started.acquireUninterruptibly(RunSlots.RUNS_PER_ROLE_MAX);
+    // One by one, because concurrent claims would need storage that detects conflicts.
+    for (int i = 0; i < RunSlots.RUNS_PER_ROLE_MAX; i++) {
+      sql.run("select cron.schedule('@daily', '')");
+      started.acquireUninterruptibly();
+    }
+    sql.run("select cron.schedule('@daily', '') from generate_series(1, 4)");
 
     schedule("ann", "");
     started.acquireUninterruptibly();
