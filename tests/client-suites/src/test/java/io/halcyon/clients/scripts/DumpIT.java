@@ -356,7 +356,9 @@ class DumpIT {
   }
 
   private static List<String> unguarded(String dump) {
-    return unkeyed(dump).stream().map(line -> line.replaceAll(" DEFAULT (?!PRIVILEGES).*", "")).toList();
+    return unkeyed(dump).stream()
+        .map(line -> line.replaceAll(" DEFAULT (?!PRIVILEGES).*", ""))
+        .toList();
   }
 
   /// Newer releases guard a dump by a random key.

@@ -47,7 +47,14 @@ class ScriptsIT {
 
   @Test
   void djangosParallelTests() {
-    run(SCRIPTS.resolve("python/django_project"), python(), "-B", "manage.py", "test", "--parallel=3", "--noinput");
+    run(
+        SCRIPTS.resolve("python/django_project"),
+        python(),
+        "-B",
+        "manage.py",
+        "test",
+        "--parallel=3",
+        "--noinput");
     System.out.println("covered: Django's parallel tests");
   }
 

@@ -39,7 +39,7 @@ public final class StorageCopy implements ShadowBuilder {
   private static final Comparator<KeyRange> BY_START =
       Comparator.comparing(KeyRange::start, Arrays::compareUnsigned);
 
-  /// The most ranges in one read. Those after a long one are read in vain.
+  /// The most ranges in one read. Rows after a range that does not fit are discarded.
   private static final int RANGES_PER_PAGE = 256;
 
   private final Storage storage;
