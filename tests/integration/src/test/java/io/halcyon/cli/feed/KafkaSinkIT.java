@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.cli.HalcyonCommand;
-import io.halcyon.cli.output.Row;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.core.testing.Eventually;
+import io.halcyon.router.destination.DestinationsConfig;
+import io.halcyon.router.feed.sink.FeedSink;
+import io.halcyon.router.feed.sink.KafkaAddress;
 import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.HalcyonTest;
 import io.halcyon.testkit.WithSpreadTables;
 import java.io.ByteArrayOutputStream;
@@ -20,6 +23,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.TransactionState;
@@ -55,7 +60,7 @@ class KafkaSinkIT {
 
   private static FeedSink open(String topic, String follows) throws IOException {
     return new KafkaAddress(kafka.address(), topic)
-        .opener(follows, null, Duration.ofMinutes(1))
+        .opener(follows, new Properties(), Duration.ofMinutes(1))
         .open(false);
   }
 
@@ -133,15 +138,15 @@ class KafkaSinkIT {
   void aNewProcessFencesTheOldOneAndAbortsItsTransaction() throws Exception {
     var first = new TopicPartition("fenced", 0);
     try (FeedSink old = open("fenced", FOLLOWS)) {
-      old.write(Row.of("n", 1));
+      old.write("{\"n\":1}");
       old.advance("one");
-      old.write(Row.of("n", 2));
+      old.write("{\"n\":2}");
       // Two lines, and the marker of a commit between them.
       Eventually.holds("three records", () -> kafka.end(first) >= 3);
       try (FeedSink next = open("fenced", FOLLOWS)) {
         assertThat(next.position()).isEqualTo("one");
         assertThatThrownBy(() -> old.advance("two")).isInstanceOf(IOException.class);
-        next.write(Row.of("n", 2));
+        next.write("{\"n\":2}");
         next.advance("two");
       }
     }
@@ -157,7 +162,7 @@ class KafkaSinkIT {
       sink.advance("before");
       assertThatThrownBy(
               () -> {
-                sink.write(Row.of("text", "x".repeat(2 << 20)));
+                sink.write("x".repeat(2 << 20));
                 sink.advance("behind");
               })
           .isInstanceOf(IOException.class)
@@ -179,7 +184,7 @@ class KafkaSinkIT {
   @Test
   void closingAbortsTheOpenTransaction() throws Exception {
     try (FeedSink sink = open("closed", FOLLOWS)) {
-      sink.write(Row.of("n", 1));
+      sink.write("{\"n\":1}");
       Eventually.holds("a record", () -> kafka.end(new TopicPartition("closed", 0)) >= 1);
     }
     assertThat(kafka.transaction("halcyon-feed-closed"))
@@ -187,14 +192,49 @@ class KafkaSinkIT {
     assertThat(kafka.committed("closed")).isEmpty();
   }
 
+  @Test
+  void aJobWritesEachChangeOnceAcrossAnOutageAndARouterRestart(@TempDir Path directory)
+      throws Exception {
+    Path settings = Files.writeString(directory.resolve("client"), "compression.type=gzip");
+    var destinations =
+        new DestinationsConfig(
+            Map.of("events", "kafka://" + kafka.address() + "/shop."),
+            Map.of("events", settings.toString()),
+            Map.of(),
+            Map.of(),
+            Map.of());
+    try (EmbeddedCluster own =
+        Halcyon.cluster(1).routerSettings(usual -> usual.withDestinations(destinations)).start()) {
+      var sql = own.client().sql();
+      sql.update("CREATE TABLE jobbed (id int PRIMARY KEY)");
+      sql.update("INSERT INTO jobbed VALUES (1)");
+      var _ =
+          sql.query(
+              "CREATE FEED FOR TABLE jobbed TO events 'jobbed' WITH (initial_scan, resolved = '100ms')");
+      Eventually.holds(
+          "the scan", () -> !sql.query("SELECT FROM halcyon_jobs WHERE rows_done = 1").isEmpty());
+      sql.update("INSERT INTO jobbed VALUES (2)");
+      kafka.restart();
+      sql.update("INSERT INTO jobbed VALUES (3)");
+      own.stopRouter();
+      own.startRouter();
+      own.awaitReady(Duration.ofMinutes(1));
+      sql.update("INSERT INTO jobbed VALUES (4)");
+
+      Eventually.holds("the last row", () -> ids("shop.jobbed").contains("4"));
+      assertThat(ids("shop.jobbed")).containsExactlyInAnyOrder("1", "2", "3", "4");
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"gzip", "lz4", "snappy", "zstd"})
-  void everyCompressionWorks(String type, @TempDir Path directory) throws Exception {
-    Path config = Files.writeString(directory.resolve("config"), "compression.type=" + type);
+  void everyCompressionWorks(String type) throws Exception {
+    Properties config = new Properties();
+    config.setProperty("compression.type", type);
     var opener =
         new KafkaAddress(kafka.address(), type).opener(FOLLOWS, config, Duration.ofMinutes(1));
     try (FeedSink sink = opener.open(false)) {
-      sink.write(Row.of("n", 1));
+      sink.write("{\"n\":1}");
       sink.advance("one");
     }
     assertThat(kafka.committed(type)).hasSize(KafkaBroker.PARTITIONS);

@@ -57,6 +57,10 @@ public enum CatalogIndex {
   REFERENCES(41),
   /// See `sql.engine.MigratedIndexes`.
   MIGRATION(42),
+  /// The parts of jobs that all routers share.
+  JOB_PARTS(43),
+  /// See {@link StorageOrigin}.
+  CLUSTER_NONCE(44),
   /// See {@link ReadVersions}.
   READ_VERSIONS(22);
 

@@ -6,6 +6,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.key.KeyEncoder;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.sequence.SequenceSpec;
 import io.halcyon.core.sequence.SequenceState;
@@ -15,8 +16,10 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.context.SequenceAccess.SequencePosition;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.RowLocks;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionRetries;
 import java.nio.ByteBuffer;
@@ -24,10 +27,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Allocates sequence values. They are allocated outside the caller's transaction, so no caller
@@ -39,6 +46,7 @@ public final class Sequences {
   private static final int INDEX = 1;
   private static final TransactionRetries RETRIES = TransactionRetries.afterConflicts(50);
   private static final long POLL_MILLIS = 100;
+  private static final int CONCURRENT_READS_MAX = 16;
   private static final byte[] NO_MARK = {};
 
   /// The catalog has no temporary or uncommitted sequences, whose cached values are worth keeping
@@ -292,6 +300,45 @@ public final class Sequences {
               snapshot -> progression(sequence).state(snapshot.get(key).getFirst()));
     }
     return new SequencePosition(state.last(), state.called());
+  }
+
+  /// Copies the positions of sequences, at or past all values that a snapshot's rows have taken.
+  ///
+  /// A stored position may be ahead of the exact one, which only the leader knows. The leader's is
+  /// copied if the stored one has not changed since the snapshot, because `setval` would change it.
+  ///
+  /// @param targets returns the new storage id for the storage id of a position
+  public void copyPositions(
+      List<SequenceDescriptor> sequences,
+      StorageReads snapshot,
+      IntUnaryOperator targets,
+      KeyLoad load) {
+    if (sequences.isEmpty()) {
+      return;
+    }
+    List<byte[]> keys = Lists.map(sequences, each -> key(each.positionKey()));
+    List<byte @Nullable []> then = snapshot.get(keys);
+    List<Optional<SequenceState>> exact =
+        IntStream.range(0, keys.size())
+            .boxed()
+            .gather(
+                Gatherers.mapConcurrent(
+                    CONCURRENT_READS_MAX,
+                    i ->
+                        Optional.ofNullable(then.get(i))
+                            .map(_ -> advanceAtLeader(sequences.get(i), 0))))
+            .toList();
+    List<byte @Nullable []> now = storage.readSnapshot(later -> later.get(keys));
+    for (int i = 0; i < keys.size(); i++) {
+      byte[] stored = then.get(i);
+      if (stored != null) {
+        SequenceDescriptor sequence = sequences.get(i);
+        SequenceState state = Arrays.equals(stored, now.get(i)) ? exact.get(i).orElse(null) : null;
+        load.put(
+            key(targets.applyAsInt(sequence.positionKey())),
+            (state == null ? progression(sequence).state(stored) : state).toBytes());
+      }
+    }
   }
 
   private @Nullable SequenceState advanceAtLeader(SequenceDescriptor sequence, long count) {

@@ -4,6 +4,7 @@ import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.ast.DataStatement;
+import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
@@ -273,17 +274,14 @@ record StatementDispatcher(
         transaction.tableModifier().endStatement();
         yield Outcome.of(tag);
       }
+      case PreparedStatement.OfDdl(ObjectStatement.CreateDatabase create) ->
+          Outcome.of(new DatabaseStatements(ddl, jobs).create(create, transaction, context));
+      case PreparedStatement.OfDdl(DataStatement.Update update) ->
+          Outcome.of(
+              new DatabaseStatements(ddl, jobs).update(update, parameters, transaction, context));
       case PreparedStatement.OfDdl(var change) -> Outcome.of(ddl.run(change, transaction, context));
-      case PreparedStatement.OfJob(var control) -> {
-        if (transaction.mode().readAt() != null) {
-          // The statement would be checked against past privileges.
-          throw SqlError.unsupported(control.command() + " JOB as of an earlier time");
-        }
-        context.services().inputs().preventReplay("it has controlled a job");
-        jobs.control(
-            control, PrivilegeChecker.of(transaction.confirmedSnapshot(), context), context.user());
-        yield Outcome.of(control.command() + " JOB");
-      }
+      case PreparedStatement.OfJob(var order) ->
+          new JobStatements(jobs, ddl.current()).run(order, transaction, context);
     };
   }
 }
