@@ -18,7 +18,6 @@ import io.halcyon.sql.catalog.store.JobStore;
 import io.halcyon.sql.engine.job.JobRequest;
 import io.halcyon.sql.engine.schemachange.JobControl;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.storage.StorageReads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -41,8 +40,7 @@ record FeedJobStarter(Feeds feeds, Destinations destinations, JobControl jobs)
     FeedJobSpec.Definition definition = definition(request);
     boolean ends = request.options().containsKey("until");
     // The tables of a running feed may have been renamed since, so it is not opened again.
-    Integer running =
-        jobs.<@Nullable Integer>transact(snapshot -> equalJob(snapshot, definition, ends));
+    Integer running = equalJob(jobs.unfinished(FeedJobSpec.KIND), definition, ends);
     if (running != null) {
       return running;
     }
@@ -51,7 +49,8 @@ record FeedJobStarter(Feeds feeds, Destinations destinations, JobControl jobs)
         ends ? FeedJobSpec.KIND.with(JobKind.Lifetime.FINITE) : FeedJobSpec.KIND;
     int id =
         jobs.transact(transaction -> {
-          Integer equal = equalJob(transaction, definition, ends);
+          Integer equal =
+              equalJob(JobStore.unfinished(transaction, FeedJobSpec.KIND), definition, ends);
           return equal != null
               ? equal
               : jobs.submitIn(
@@ -66,8 +65,7 @@ record FeedJobStarter(Feeds feeds, Destinations destinations, JobControl jobs)
 
   /// Returns the id of the unfinished job with a definition; null if its place is free.
   private static @Nullable Integer equalJob(
-      StorageReads transaction, FeedJobSpec.Definition definition, boolean ends) {
-    List<JobReport> unfinished = JobStore.unfinished(transaction, FeedJobSpec.KIND);
+      List<JobReport> unfinished, FeedJobSpec.Definition definition, boolean ends) {
     for (JobReport each : unfinished) {
       Job job = each.job();
       FeedJobSpec other = FeedJobSpec.KIND.specificationOf(job);
