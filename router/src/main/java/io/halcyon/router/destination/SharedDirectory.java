@@ -61,10 +61,12 @@ record SharedDirectory(Path root) {
 
   /// Returns whether a path below the root stays there if symbolic links are followed.
   boolean contains(Path path) throws IOException {
+    Path realRoot = root.toRealPath();
+    // A link that leads nowhere is no way out, because no folder can be created through it.
     Path existing = path;
-    while (!StrictFiles.exists(existing) && !Files.isSymbolicLink(existing)) {
+    while (!StrictFiles.exists(existing)) {
       existing = existing.resolve("..").normalize();
     }
-    return existing.toRealPath().startsWith(root.toRealPath());
+    return existing.toRealPath().startsWith(realRoot);
   }
 }

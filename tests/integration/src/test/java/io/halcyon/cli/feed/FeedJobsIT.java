@@ -253,11 +253,16 @@ class FeedJobsIT {
   @Test
   void aFeedFollowsKeysAndLargeRowsAndEndsWithItsTables() throws Exception {
     String job = start(sql, table("large"));
+    // So much data replaces an empty table.
     run(sql, "insert into large values (1, repeat('x', 16 << 20))");
     run(sql, "alter table large rename to larger");
     run(sql, "drop table larger");
-    await(job, "status, rows_done", "succeeded,3");
-    assertThat(lines("large").getFirst()).hasSizeGreaterThan(16 << 20);
+    await(job, "status", "succeeded");
+    List<String> lines = lines("large");
+    assertThat(lines.stream().map(line -> line.substring(7, line.indexOf('"', 7))))
+        .containsExactly("truncate", "read", "alter", "drop");
+    assertThat(lines).filteredOn(line -> line.length() > 16 << 20).hasSize(1);
+    await(job, "rows_done", Integer.toString(lines.size()));
     assertThat(isProtected("large")).isFalse();
 
     cluster.client().put("it's/a", "1");

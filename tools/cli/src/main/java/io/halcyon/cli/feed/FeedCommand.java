@@ -24,6 +24,7 @@ import io.halcyon.router.feed.sink.FeedLines;
 import io.halcyon.router.feed.sink.FeedSegmenter;
 import io.halcyon.router.feed.sink.FeedSink;
 import io.halcyon.router.feed.sink.KafkaAddress;
+import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.lexer.QuotedName;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -321,13 +322,13 @@ public final class FeedCommand implements Callable<Integer> {
     List<String> options = new ArrayList<>();
     options.add("initial_scan = " + initialScan);
     options.add("before = " + before);
-    options.add("from = " + literal(from));
-    options.add("resolved = " + literal(DurationText.format(progress)));
+    options.add("from = " + QuotedLiteral.of(from));
+    options.add("resolved = " + QuotedLiteral.of(DurationText.format(progress)));
     if (spec.commandLine().getParseResult().hasMatchedOption("--file-time")) {
-      options.add("file_time = " + literal(DurationText.format(fileTime)));
+      options.add("file_time = " + QuotedLiteral.of(DurationText.format(fileTime)));
     }
     if (until != null) {
-      options.add("until = " + literal(until));
+      options.add("until = " + QuotedLiteral.of(until));
     }
     String statement =
         "CREATE FEED FOR%s%s TO %s %s WITH (%s)"
@@ -337,12 +338,12 @@ public final class FeedCommand implements Callable<Integer> {
                     " KEYS ",
                     prefixes,
                     prefix ->
-                        literal(
+                        QuotedLiteral.of(
                             "\\x"
                                 + HexFormat.of()
                                     .formatHex(prefix.getBytes(StandardCharsets.UTF_8)))),
                 QuotedName.of(slash < 0 ? to : to.substring(0, slash)),
-                literal(slash < 0 ? "" : to.substring(slash + 1)),
+                QuotedLiteral.of(slash < 0 ? "" : to.substring(slash + 1)),
                 String.join(", ", options));
     SqlRow job = client.sql().withoutDeadline().query(statement).getFirst();
     int id = job.getInt("job_id");
@@ -355,10 +356,6 @@ public final class FeedCommand implements Callable<Integer> {
     return items.isEmpty()
         ? ""
         : items.stream().map(sql).collect(Collectors.joining(", ", keyword, ""));
-  }
-
-  private static String literal(String text) {
-    return "'" + text.replace("'", "''") + "'";
   }
 
   private static String fingerprint(FeedSpec spec) {
