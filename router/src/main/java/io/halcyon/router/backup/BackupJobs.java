@@ -1,6 +1,8 @@
 package io.halcyon.router.backup;
 
 import io.halcyon.backup.BackupException;
+import io.halcyon.backup.format.BackupDirectory;
+import io.halcyon.backup.operation.JobResult;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
@@ -27,6 +29,7 @@ import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.restore.DatabaseStorage;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -86,6 +89,11 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
     return submit(spec, statement.statement(), statement.submitter(), statement.role());
   }
 
+  @Override
+  public List<String> notices(JobProgress progress) {
+    return Objects.requireNonNull(progress.checkpointAs(JobResult.class)).notices();
+  }
+
   /// @throws SqlError 22023 if the request is malformed, 42501 if it needs a superuser
   private BackupSpec specify(StartBackupJobRequest request, Job.Submitter submitter, boolean superuser) {
     var parser = new BackupSpecParser(request);
@@ -101,7 +109,10 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
             submitter.session().zone(),
             services.destinations());
     try {
-      var _ = services.root(spec);
+      BackupDirectory place = services.destinations().backups(spec.place());
+      if (spec.kind().equals(BackupSpec.RECURRING)) {
+        services.requireOwnSeries(place);
+      }
     } catch (IOException | BackupException e) {
       throw PartProblem.of(e).toSqlError();
     }

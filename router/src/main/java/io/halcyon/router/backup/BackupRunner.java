@@ -153,6 +153,7 @@ final class BackupRunner implements JobRunner<BackupSpec> {
       try {
         Duration wait = new Backups(execution, execution.cluster()).untilDue(rotation);
         if (wait.isZero()) {
+ services.requireOwnSeries(place);
           long at = HlcTimestamp.parse(take(spec, execution, place).timestamp()).packed();
           execution.report(progress -> writing(progress, place).withHighWater(at));
           execution.reset();

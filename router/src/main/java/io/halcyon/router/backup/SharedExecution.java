@@ -51,7 +51,8 @@ final class SharedExecution implements Execution<Loads>, RouterCluster.Fence {
 
   /// @param begun how many stages have begun
   /// @param task that of the last one
-  private record Stages(int begun, long task) {}
+  /// @param epoch that of a ring which has the placement groups of its parts
+  private record Stages(int begun, long task, long epoch) {}
 
   private final BackupServices services;
   private final RunningJob<BackupSpec> job;
@@ -124,7 +125,15 @@ final class SharedExecution implements Execution<Loads>, RouterCluster.Fence {
 
   private Stages stages(StorageReads transaction) {
     byte[] stored = store.decision(transaction, STAGES);
-    return stored.length == 0 ? new Stages(0, 0) : PartStore.expand(stored, Stages.class);
+    return stored.length == 0 ? new Stages(0, 0, 0) : PartStore.expand(stored, Stages.class);
+  }
+
+  /// Returns the placement groups in which the job may have parts and files.
+  private List<Integer> groups(StorageReads transaction) {
+    if (services.view().current().epoch() < stages(transaction).epoch()) {
+      throw new HalcyonException(new Failure.Unavailable("the router has an older ring than the job"));
+    }
+    return services.groups();
   }
 
   /// Deals the parts out to the routers, so that the first router to look does not take all of a
@@ -132,7 +141,7 @@ final class SharedExecution implements Execution<Loads>, RouterCluster.Fence {
   private void begin(Task<?> task, List<? extends Part> parts) {
     byte[] stored = PartStore.compress(task);
     List<Long> all = routers();
-    Stages next = new Stages(stage, Randomness.identity());
+    Stages next = new Stages(stage, Randomness.identity(), services.view().current().epoch());
     update(transaction -> {
       if (stages(transaction).begun() >= stage) {
         return;
@@ -171,14 +180,16 @@ final class SharedExecution implements Execution<Loads>, RouterCluster.Fence {
         }
         problem.raise();
       }
-      if (!read(snapshot -> store.hasParts(snapshot, services.groups()))) {
+      if (!read(snapshot -> store.hasParts(snapshot, groups(snapshot)))) {
         update(store::removeStage);
         return;
       }
       if (now == null) {
         throw new BackupException("the job's parts have been stopped");
       }
-      if (services.clock().monotonicNanos() - reportAt > 0) {
+      // Progress ends a job's trouble, but that of a recurring one lasts until a backup succeeds.
+      boolean troubled = BackupSpec.RECURRING.includes(job.job()) && job.lease().run().trouble() != null;
+      if (!troubled && services.clock().monotonicNanos() - reportAt > 0) {
         reportAt = services.clock().monotonicNanos() + REPORT_EVERY.toNanos();
         JobProgress counts = read(this::counts);
         Double fraction = recordsAtEnd == 0 ? null : Math.min(1, (double) counts.rows() / recordsAtEnd);
@@ -218,7 +229,7 @@ final class SharedExecution implements Execution<Loads>, RouterCluster.Fence {
       // A former owner must not see the empty list that a later owner's cleanup leaves.
       job.fence(snapshot);
       long task = stages(snapshot).task();
-      return services.groups().stream()
+      return groups(snapshot).stream()
           .flatMap(group -> store.files(snapshot, group, task).stream())
           .toList();
     });

@@ -3,6 +3,10 @@ package io.halcyon.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.backup.KeyRange;
+import io.halcyon.backup.format.BackupDirectory;
+import io.halcyon.backup.format.Manifest;
+import io.halcyon.backup.store.Stores;
 import io.halcyon.cli.Run;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.core.file.StrictFiles;
@@ -11,6 +15,8 @@ import io.halcyon.core.testing.Eventually;
 import io.halcyon.router.destination.DestinationsConfig;
 import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.testkit.Jdbc;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -214,18 +220,46 @@ class BackupJobsIT {
   void aDestinationThatRefusesFilesFailsABackupButOnlyTroublesARecurringOne() throws Exception {
     Path obstacle = Files.createFile(vault.resolve("blocked"));
     Jdbc.failsWith("58030", () -> cluster.sql("BACKUP TO vault 'blocked'"));
-    String id = cluster.sql("BACKUP TO vault 'blocked' WITH (every = '1s', full_every = '1ms', keep = '1ms', prefix = 'none/')");
+    Files.delete(obstacle);
+    String id = cluster.sql("BACKUP TO vault 'blocked/series' WITH (every = '1s', full_every = '1ms', keep = '1ms', prefix = 'none/')");
+    cluster.awaitThat(id, "high_water IS NOT NULL");
+    Eventually.holds("a file in place of the folder", () -> replaceByFile(obstacle));
     cluster.awaitThat(id, "error IS NOT NULL");
 
     Files.delete(obstacle);
-    cluster.awaitThat(id, "high_water IS NOT NULL AND error IS NULL");
-    List<Path> first = StrictFiles.list(obstacle);
+    cluster.awaitThat(id, "error IS NULL");
+    Path series = obstacle.resolve("series");
+    Eventually.holds("a backup", () -> !StrictFiles.list(series).isEmpty());
+    List<Path> first = StrictFiles.list(series);
     Eventually.holds("the first backup to expire", () -> !StrictFiles.exists(first.getFirst()));
-    assertThat(cluster.protections()).contains("backup " + obstacle);
+    assertThat(cluster.protections()).contains("backup " + series);
 
     cluster.sql("CANCEL JOB " + id);
     cluster.await(id, "canceled");
-    Eventually.holds("no protection", () -> !cluster.protections().contains("backup " + obstacle));
+    Eventually.holds("no protection", () -> !cluster.protections().contains("backup " + series));
+  }
+
+  /// Returns false if a backup has created the folder again meanwhile.
+  private static boolean replaceByFile(Path folder) throws IOException {
+    Files.move(folder, Files.createTempDirectory(directory, "aside").resolve("folder"));
+    try {
+      Files.createFile(folder);
+      return true;
+    } catch (FileAlreadyExistsException _) {
+      return false;
+    }
+  }
+
+  @Test
+  void aRecurringJobRefusesTheSeriesOfAnotherCluster() throws Exception {
+    try (Stores stores = new Stores()) {
+      var other = new BackupDirectory(stores.at(vault.resolve("lost/monday").toString()), null);
+      KeyRange all = KeyRange.ALL;
+      other.finish(other.encode(new Manifest(Manifest.FORMAT, "id", "other", "", 1, null, all.start(), all.end(), 1, List.of(), null)));
+    }
+
+    assertThat(command("backup rotate --destination=vault --in=lost --every=1d").err())
+        .contains("restore it first");
   }
 
   @Test

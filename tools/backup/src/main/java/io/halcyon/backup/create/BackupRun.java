@@ -9,6 +9,7 @@ import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.DataFile;
 import io.halcyon.backup.format.Manifest;
 import io.halcyon.backup.parts.Execution;
+import io.halcyon.backup.parts.Part;
 import io.halcyon.backup.parts.TokenExports;
 import io.halcyon.backup.rpc.Exports;
 import io.halcyon.core.backup.RecordReader;
@@ -112,7 +113,10 @@ public final class BackupRun {
     long oldest = manifest.base() == null ? manifest.timestamp() : manifest.since();
     execution.protect(oldest);
     byte[] start = plan.export().ranges().getFirst().keys().start();
-    execution.run(plan.export(), TokenExports.parts(begin(manifest.timestamp(), ""), start), 0);
+    List<Part.Tokens> parts =
+        new TokenExports(execution.cluster())
+            .confirmedParts(begin(manifest.timestamp(), ""), start, target.store().place());
+    execution.run(plan.export(), parts, 0);
     // Fails if the protection has ended meanwhile; a dropped tablespace may then have been skipped.
     execution.protect(oldest);
   }

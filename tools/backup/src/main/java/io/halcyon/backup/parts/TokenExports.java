@@ -15,6 +15,7 @@ import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.ring.TokenSet;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.proto.v1.BeginExportRequest;
 import io.halcyon.proto.v1.BeginExportResponse;
 import io.halcyon.proto.v1.ExportRequest;
@@ -23,7 +24,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 /// Exports pages by tokens. MVCC history moves with its tokens, so after a ring change their new
@@ -39,6 +43,10 @@ public final class TokenExports {
 
   private final Exports cluster;
 
+  /// The plan with the newest ring that a ring change has led to.
+  private final AtomicReference<BeginExportResponse> newest =
+      new AtomicReference<>(BeginExportResponse.getDefaultInstance());
+
   /// @param records in key order
   /// @param rest what remains of the key range: nothing, one part, or one for each new owner
   public record Page(byte[] records, int count, List<Part.Tokens> rest) {}
@@ -53,8 +61,22 @@ public final class TokenExports {
     this.cluster = cluster;
   }
 
-  /// Returns one part for each shard of a plan's ring.
-  public static List<Part.Tokens> parts(BeginExportResponse plan, byte[] start) {
+  /// Returns one part for each shard. The plan's ring may lack a placement group that has keys at
+  /// its timestamp, so the shards confirm it first.
+  ///
+  /// @param place where the backup is written
+  public List<Part.Tokens> confirmedParts(BeginExportResponse plan, byte[] start, String place)
+      throws IOException, InterruptedException {
+    forEachPage(plan, request(KeyRange.NONE, plan.getAtTimestamp()).setPlace(place).build(), _ -> {});
+    return parts(newest(plan), start);
+  }
+
+  private BeginExportResponse newest(BeginExportResponse plan) {
+    return newest.accumulateAndGet(
+        plan, (known, other) -> other.getEpoch() > known.getEpoch() ? other : known);
+  }
+
+  private static List<Part.Tokens> parts(BeginExportResponse plan, byte[] start) {
     Ring ring = ring(plan);
     return ring.groups().stream()
         .flatMap(group -> divide(ring, PlacementGroups.tokens(group), start, 0, 0).stream())
@@ -91,15 +113,27 @@ public final class TokenExports {
   /// @param range a request without shard and epoch
   public void forEachPage(BeginExportResponse plan, ExportRequest range, PageConsumer consumer)
       throws IOException, InterruptedException {
-    Tasks.<Part.Tokens>drain(
-        parts(plan, range.getStart().toByteArray()),
-        SHARDS_AT_ONCE,
-        part -> {
-          Page page = page(part, range);
-          consumer.accept(page);
-          return page.rest();
-        },
-        () -> {});
+    // Before a placement group joins the ring, one shard begins to refuse the old epoch. A group
+    // that the plan lacks is therefore in the newest ring once all its parts are done.
+    Set<Integer> done = new HashSet<>();
+    byte[] start = range.getStart().toByteArray();
+    for (List<Part.Tokens> parts = parts(plan, start); !parts.isEmpty(); ) {
+      Tasks.<Part.Tokens>drain(
+          parts,
+          SHARDS_AT_ONCE,
+          part -> {
+            Page page = page(part, range);
+            consumer.accept(page);
+            return page.rest();
+          },
+          () -> {});
+      parts.forEach(part -> done.add(part.group()));
+      BeginExportResponse last = newest(plan);
+      parts =
+          done.containsAll(ring(last).groups())
+              ? List.of()
+              : Lists.filter(parts(last, start), part -> !done.contains(part.group()));
+    }
   }
 
   /// Returns when no shard can accept a write at or below a plan's timestamp, and all can export
@@ -169,7 +203,7 @@ public final class TokenExports {
               "rebalancing moves data faster than the backup can read it; retry after halcyon "
                   + "admin rebalance pause"));
     }
-    Ring ring = ring(cluster.begin(BeginExportRequest.newBuilder().setAtTimestamp(at).build()));
+    Ring ring = ring(newest(cluster.begin(BeginExportRequest.newBuilder().setAtTimestamp(at).build())));
     if (ring.epoch().value() <= part.epoch()) {
       LockSupport.parkNanos(RING_PAUSE.toNanos());
       return List.of(part.afterRingChange());

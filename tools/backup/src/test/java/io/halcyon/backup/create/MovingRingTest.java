@@ -17,6 +17,7 @@ import io.halcyon.core.backup.RecordReader;
 import io.halcyon.core.backup.RecordWriter;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.core.testing.SeededTest;
 import io.halcyon.proto.v1.BeginExportRequest;
@@ -30,9 +31,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Backups of a cluster whose tokens keep moving.
@@ -97,7 +100,10 @@ class MovingRingTest {
       if (request.getEpoch() != epoch) {
         return ExportResponse.newBuilder().setRingMoved(true).build();
       }
-      String from = request.getStart().substring(1).toStringUtf8();
+      if (request.getStart().equals(request.getEnd())) {
+ return ExportResponse.getDefaultInstance();
+ }
+ String from = request.getStart().substring(1).toStringUtf8();
       ExportResponse.Builder page = ExportResponse.newBuilder();
       RecordWriter records = new RecordWriter(64);
       for (String key : KEYS) {
@@ -123,7 +129,7 @@ class MovingRingTest {
     }
   }
 
-  private static Manifest backUp(Cluster cluster, BackupDirectory to) throws Exception {
+  private static Manifest backUp(Exports cluster, BackupDirectory to) throws Exception {
     BackupRun.Request all = new BackupRun.Request(to, 0, null, KeyRange.ALL, "");
  return new BackupRun(new LocalExecution<>(cluster, to, (_, _) -> {}), all, FILE_BYTES).run();
   }
@@ -156,6 +162,41 @@ class MovingRingTest {
         .isInstanceOf(HalcyonException.class)
         .hasMessageContaining("rebalance pause");
     assertThat(directory.isBackup()).isFalse();
+  }
+
+  /// The first router has yet to hear of a placement group that has a row.
+  private static final class LaggingRouter implements Exports {
+    private final AtomicBoolean refused = new AtomicBoolean();
+
+    @Override
+    public BeginExportResponse begin(BeginExportRequest request) {
+      RingRecord.Builder ring = RingRecord.newBuilder().addTokens(0).addShards(1);
+      if (refused.get()) {
+        ring.addTokens(PlacementGroups.tokens(1).first(0)).addShards(2);
+      }
+      return BeginExportResponse.newBuilder().setAtTimestamp(AT).setEpoch(ring.getShardsCount()).setRing(ring).build();
+    }
+
+    @Override
+    public ExportResponse export(ExportRequest request) {
+      if (request.getEpoch() == 1) {
+        refused.set(true);
+        return ExportResponse.newBuilder().setRingMoved(true).build();
+      }
+      RecordWriter records = new RecordWriter(64);
+      if (request.getShard() == 2) {
+        records.version(Arrays.copyOf(KeyRange.storage(StoredKey.firstStorageId(1)).start(), 12), 1, 0, new byte[1]);
+      }
+      return ExportResponse.newBuilder()
+          .setRecords(ByteString.copyFrom(records.buffer(), 0, records.size()))
+          .setCount(records.count())
+          .build();
+    }
+  }
+
+  @Test
+  void aPlacementGroupThatTheFirstRingLacksIsExported(@TempDir Path place) throws Exception {
+    assertThat(backUp(new LaggingRouter(), directory(place)).records()).isEqualTo(1);
   }
 
   private static List<String> values(BackupDirectory directory, DataFile file) throws IOException {
