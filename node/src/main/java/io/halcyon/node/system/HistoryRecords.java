@@ -13,6 +13,7 @@ import io.halcyon.proto.v1.RecordBackupRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /// The protections and the records of backups in the cluster state
 /// (docs/operate/history-protection.md). Protections cover all shards, so splits and moves need not
@@ -153,9 +154,22 @@ public final class HistoryRecords {
                     .setPartial(backup.getPartial())
                     .setIntervalMillis(backup.getIntervalMillis()));
     if (after.getBackupsCount() > BACKUPS_MAX) {
-      after.removeBackups(0).setBackupsEvicted(history.getBackupsEvicted() + 1);
+      after.removeBackups(toEvict(after.getBackupsList())).setBackupsEvicted(history.getBackupsEvicted() + 1);
     }
     return after.build();
+  }
+
+  /// Single backups go first, so that many of them cannot end the alerts of a series.
+  private static int toEvict(List<BackupRecord> records) {
+    return IntStream.range(0, records.size() - 1)
+        .filter(index -> {
+          BackupRecord record = records.get(index);
+          return !record.getContinuous()
+              && record.getIntervalMillis() == 0
+              && record.getOldestTimestamp() == record.getTimestamp();
+        })
+        .findFirst()
+        .orElse(0);
   }
 
   private static HistoryState forget(HistoryState history, String place) {

@@ -1,8 +1,10 @@
 package io.halcyon.router.backup;
 
 import io.halcyon.backup.BackupException;
+import io.halcyon.backup.continuous.Archive;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.operation.JobResult;
+import io.halcyon.backup.series.SeriesFolders;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
@@ -33,8 +35,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Starts backups and restores as jobs, and takes part in those of all routers. Thread-safe.
 public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
@@ -107,10 +111,13 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
         parser.parse(
             Instant.ofEpochMilli(services.clock().millis()),
             submitter.session().zone(),
-            services.destinations());
+ services.destinations());
     try {
       BackupDirectory place = services.destinations().backups(spec.place());
-      if (spec.kind().equals(BackupSpec.RECURRING)) {
+      if (!superuser) {
+ requireOutsideSeries(spec, place);
+ }
+ if (spec.kind().equals(BackupSpec.RECURRING)) {
         services.requireOwnSeries(place);
       }
     } catch (IOException | BackupException e) {
@@ -120,6 +127,30 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
       var _ = DatabaseStorage.of(services.storage().readSnapshot(CatalogStore::load), spec.database());
     }
     return spec;
+  }
+
+  /// A backup in a series could be restored as its newest, and one that is based on a rotated backup
+  /// keeps that from expiring.
+  private void requireOutsideSeries(BackupSpec spec, BackupDirectory place) throws IOException {
+    String base = spec.base();
+    String path = spec.place().path();
+    BackupDirectory root = services.root(spec);
+    String parent = path.substring(0, Math.max(0, path.lastIndexOf('/')));
+    Set<String> targets = Set.copyOf(List.of(spec.place().target(), spec.place().withPath(parent).target()));
+    boolean ofJob =
+        Stream.of(BackupSpec.RECURRING, BackupSpec.CONTINUOUS)
+            .flatMap(kind -> services.jobs().unfinished(kind).stream())
+            .anyMatch(other -> targets.contains(BackupSpec.BACKUP.specificationOf(other.job()).place().target()));
+    if (ofJob
+        || SeriesFolders.isNamedLikeRotated(place)
+        || (base != null && SeriesFolders.isNamedLikeRotated(root.at(base)))
+        || new Archive(root.at(parent)).exists()
+        || Lists.any(root.at(parent).store().below(), each -> SeriesFolders.isNamedLikeRotated(root.at(each.place())))) {
+      throw new SqlError(
+              SqlState.INSUFFICIENT_PRIVILEGE,
+              "only a superuser may write a backup into a series or a continuous backup, or base one on a rotated backup")
+          .withHint("Choose a path in a folder of its own.");
+    }
   }
 
   /// Returns the id of the job that does what a specification says. A job without an end that has

@@ -252,10 +252,21 @@ final class BackupRunner implements JobRunner<BackupSpec> {
             spec.range(),
             new Selection(spec.tables(), spec.database(), spec.newName()),
             spec.overwrite());
-    RestoreRun.Result restored =
-        new RestoreRun(execution, request)
-            .run(ready -> execution.succeedOnPublishing(result.apply(ready)));
-    execution.succeed(result.apply(restored));
+    try {
+      RestoreRun.Result restored =
+          new RestoreRun(execution, request)
+              .run(ready -> execution.succeedOnPublishing(result.apply(ready)));
+      execution.succeed(result.apply(restored));
+    } catch (IOException | BackupException | HalcyonException e) {
+      if (!RestoreRun.mayHaveWrittenPairs(execution)) {
+        throw e;
+      }
+      PartProblem problem = PartProblem.of(e);
+      throw new PartProblem(
+              problem.kind(),
+              problem.message() + "; key-value pairs may have been written, so a new restore needs the option overwrite")
+          .toSqlError();
+    }
   }
 
   @Override

@@ -32,6 +32,7 @@ public record BackupSpec(
     long fullEveryMillis,
     long keepMillis,
     long rate,
+    
     long request) {
   static final JobKind<BackupSpec> BACKUP = kind("backup", JobKind.Lifetime.FINITE);
   static final JobKind<BackupSpec> RECURRING = kind("recurring backup", JobKind.Lifetime.CONTINUOUS);

@@ -88,7 +88,8 @@ final class BackupSpecParser {
         retains ? millis("full_every", Duration.ofDays(continuous ? 1 : 7)) : 0,
         retains ? millis("keep", Duration.ofDays(continuous ? 7 : 30)) : 0,
         value("rate", BackupSpecParser::rate, 0L),
-        every == 0 ? request.getRequestId() : 0);
+        
+ every == 0 ? request.getRequestId() : 0);
   }
 
   /// Returns whether the job would restore, or change the retention of backups or of history.

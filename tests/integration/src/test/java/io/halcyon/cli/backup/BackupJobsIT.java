@@ -251,6 +251,29 @@ class BackupJobsIT {
   }
 
   @Test
+  void theBackupRoleCannotInfluenceASeries() throws Exception {
+    cluster.sql("CREATE ROLE deployer IN ROLE pg_start_backup", "BACKUP TO vault 'nightly' WITH (rotate)");
+    Path rotated = StrictFiles.list(vault.resolve("nightly")).getFirst();
+
+    for (String rest :
+        List.of(
+            "'own' WITH (incremental_from = '%s')".formatted(vault.relativize(rotated)),
+            "'nightly/own' WITH (prefix = 'p')",
+            "'later/20990101T000000Z'")) {
+      Jdbc.failsWith("42501", () -> cluster.sql("SET ROLE deployer", "BACKUP TO vault " + rest));
+    }
+    assertThatThrownBy(() -> cluster.sql("SET ROLE deployer", "BACKUP TO vault 'nightly'"))
+        .hasMessageContaining("is not empty");
+    assertThat(rotated.resolve("KEEP")).doesNotExist();
+
+    cluster.sql("DROP ROLE deployer", "CREATE DATABASE small", "BACKUP DATABASE small TO vault 'nightly/small'");
+    assertThatThrownBy(() -> cluster.sql("RESTORE FROM vault 'nightly' WITH (newest)"))
+        .hasMessageContaining("has only the database small");
+    assertThat(succeeds("backup rotate --destination=vault --in=nightly")).startsWith("incremental");
+    cluster.sql("DROP DATABASE small");
+  }
+
+  @Test
   void aRecurringJobRefusesTheSeriesOfAnotherCluster() throws Exception {
     try (Stores stores = new Stores()) {
       var other = new BackupDirectory(stores.at(vault.resolve("lost/monday").toString()), null);

@@ -50,6 +50,7 @@ public final class RestoreRun {
   private static final KeyRange DESCRIPTIONS =
       new KeyRange(CatalogKeys.RANGE.start(), LeasedKeys.RANGE.end());
 
+  private static final String WRITES_PAIRS = "writes pairs";
   private static final String LEASED = "leased keys";
 
   private final Execution<Loads> execution;
@@ -58,6 +59,11 @@ public final class RestoreRun {
   public RestoreRun(Execution<Loads> execution, Request request) {
     this.execution = execution;
     this.request = request;
+  }
+
+  /// Returns whether an execution may have written key-value pairs, which a failure does not undo.
+  public static boolean mayHaveWrittenPairs(Execution<?> execution) {
+    return execution.recall(WRITES_PAIRS, Boolean.class) != null;
   }
 
   /// Returns the storage ids under which an execution loads tables.
@@ -167,7 +173,9 @@ public final class RestoreRun {
         execution,
         point.chain(),
         file -> filter.mayMatch(file) || DESCRIPTIONS.meets(file.firstKey(), file.lastKey()));
-    boolean replays = !point.log().segments().isEmpty();
+    if (!filter.pairs().isEmpty()) {
+      var _ = execution.once(WRITES_PAIRS, Boolean.class, () -> true);
+    }
     // A later backup's record for a key replaces an earlier backup's.
     for (Chain.Link link : links) {
       boolean full = link.manifest().base() == null;
@@ -184,7 +192,7 @@ public final class RestoreRun {
             .awaitResolved(cluster.begin(BeginExportRequest.getDefaultInstance()));
       }
     }
-    if (replays) {
+    if (!point.log().segments().isEmpty()) {
       ReplayTask.replay(execution, point.log(), filter);
     }
   }

@@ -5,6 +5,7 @@ import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.Manifest;
 import io.halcyon.backup.store.Store;
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.runtime.Lists;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.time.Duration;
@@ -118,6 +119,12 @@ public final class Series {
               .orElse("there is no finished backup in " + place.store().place()));
     }
     Member newest = contents.members().getLast();
+    Manifest.Database only = newest.manifest().database();
+    if (only != null && Lists.any(contents.members(), other -> !other.manifest().partial())) {
+      throw new BackupException(
+          "the newest backup, %s, has only the database %s. Name the backup to use, and leave out --newest"
+              .formatted(newest.place(), only.name()));
+    }
     for (Unreadable other : contents.unreadable()) {
       if (other.mayFollow(newest)) {
         throw new BackupException(

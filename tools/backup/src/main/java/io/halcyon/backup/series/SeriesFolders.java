@@ -35,14 +35,22 @@ public final class SeriesFolders {
 
   /// Returns when a rotation started to write to a folder; null if the folder is not a rotation's.
   static @Nullable Instant started(BackupDirectory folder) throws IOException {
+    Instant named = named(folder);
+    return named == null || folder.isKept() ? null : named;
+  }
+
+  /// Returns whether a folder has a name that a rotation could have given it.
+  public static boolean isNamedLikeRotated(BackupDirectory folder) {
+    return named(folder) != null;
+  }
+
+  private static @Nullable Instant named(BackupDirectory folder) {
     String place = folder.store().place();
-    Instant named;
     try {
-      named = NAME.parse(place.substring(place.lastIndexOf('/') + 1), Instant::from);
+      return NAME.parse(place.substring(place.lastIndexOf('/') + 1), Instant::from);
     } catch (DateTimeException _) {
       return null;
     }
-    return folder.isKept() ? null : named;
   }
 
   /// Returns whether a rotation created a finished backup. The folder name must match the time of
