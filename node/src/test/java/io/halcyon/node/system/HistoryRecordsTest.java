@@ -130,6 +130,14 @@ class HistoryRecordsTest {
   }
 
   @Test
+  void singleBackupsDoNotEvictASeries() {
+    backup("/series", hoursAgo(1), hoursAgo(9));
+    IntStream.range(0, 103).forEach(i -> backup("/b" + i, hoursAgo(1), 0));
+
+    assertThat(state.getHistory().getBackups(0).getPlace()).isEqualTo("/series");
+  }
+
+  @Test
   void historyIsEitherProtectedOrErased() {
     var erase = HistoryChange.newBuilder().setErasedBefore(hoursAgo(2));
     protect("a", hoursAgo(3));

@@ -198,7 +198,9 @@ final class BackupRunner implements JobRunner<BackupSpec> {
           backup.round();
           execution.report(progress -> progress.withHighWater(backup.head()));
         } catch (IOException | HalcyonException e) {
-          job.reportTrouble(PartProblem.of(e).message());
+          String problem = PartProblem.of(e).message();
+          log.atWarn().addKeyValue("job", job.id()).addKeyValue("problem", problem).log("a continuous backup tries again");
+          job.reportTrouble(problem);
         }
         pause(job, interval.minusNanos(services.clock().monotonicNanos() - began));
       }

@@ -11,6 +11,7 @@ import io.halcyon.cli.Run;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.router.destination.DestinationsConfig;
 import io.halcyon.sql.catalog.store.CatalogIndex;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -204,10 +206,22 @@ class BackupJobsIT {
   }
 
   @Test
+  void aBackupThatHasLostAFileFails() throws Exception {
+    String id = cluster.sql("BACKUP TO vault 'robbed' WITH (detached, rate = '192KiB')");
+    Path data = vault.resolve("robbed/data");
+    Predicate<Path> finished = file -> file.toString().endsWith(".records");
+    Files.delete(
+        Eventually.matches("a file", () -> Lists.filter(StrictFiles.list(data), finished), files -> !files.isEmpty()).getFirst());
+
+    cluster.await(id, "failed");
+    assertThat(cluster.job(id, "error")).endsWith("is missing");
+  }
+
+  @Test
   void aCanceledRestoreLeavesNoShadowData() throws Exception {
     cluster.sql("BACKUP TO vault 'source'");
-    String id = cluster.sql("RESTORE TABLE big FROM vault 'source' WITH (new_name = 'never', detached, rate = '512KiB')");
-    cluster.awaitThat(id, "rows_done > 0 OR finished IS NOT NULL OR bytes_done > 3000000");
+    String id = cluster.sql("RESTORE TABLE big FROM vault 'source' WITH (new_name = 'never', detached, rate = '192KiB')");
+    cluster.awaitThat(id, "bytes_done > 3000000");
     cluster.sql("CANCEL JOB " + id);
     cluster.await(id, "canceled");
 

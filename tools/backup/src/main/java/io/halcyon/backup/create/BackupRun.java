@@ -54,6 +54,7 @@ public final class BackupRun {
   private static final Logger log = LoggerFactory.getLogger(BackupRun.class);
   private static final long FILE_BYTES = 64L << 20;
   private static final String PLAN = "backup";
+  private static final String CLAIMED = "backup claim";
   private static final String END = "backup end";
 
   /// @param manifest without files and completion time
@@ -85,7 +86,11 @@ public final class BackupRun {
   /// @throws IOException if a file cannot be written
   public Manifest run() throws IOException, InterruptedException {
     Plan plan = execution.once(PLAN, Plan.class, this::plan);
-    BackupClaim claim = BackupClaim.take(target, plan.export().claim());
+    // A claim is taken only once, because a location that has lost it has lost files too.
+    long id = plan.export().claim();
+    var _ = execution.once(CLAIMED, Boolean.class, () -> BackupClaim.take(target, id).isHeld());
+    BackupClaim claim = new BackupClaim(target, id);
+    claim.requireHeld();
     if (execution.recall(END, End.class) == null) {
       try {
         export(plan);
@@ -139,6 +144,10 @@ public final class BackupRun {
               return new End(now, target.isEncrypted() ? target.encode(whole) : new byte[0]);
             });
     Manifest manifest = plan.manifest().finished(end.time(), files);
+    List<String> damage = execution.isResumable() ? target.damage(manifest) : List.of();
+    if (!damage.isEmpty()) {
+      throw new IOException(damage.getFirst());
+    }
     target.finish(target.isEncrypted() ? end.sealed() : target.encode(manifest));
     if (execution.isResumable()) {
       removeUnlisted(target, manifest);
