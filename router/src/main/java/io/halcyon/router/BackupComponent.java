@@ -19,8 +19,10 @@ record BackupComponent(Exporter exporter, Loader loader, TableRestores tables, B
       ClusterComponent cluster,
       EngineComponent sql) {
     RouterIdentity identity = context.identity();
-    var exporter = new Exporter(dispatch.dispatcher(), dispatch.transactions().protectedTimestamps());
-    var tables = new TableRestores(sql.storage(), sql.engine(), cluster.operators(), context.view());
+    var exporter =
+        new Exporter(dispatch.dispatcher(), dispatch.transactions().protectedTimestamps());
+    var tables =
+        new TableRestores(sql.storage(), sql.engine(), cluster.operators(), context.view());
     var jobs =
         new BackupJobs(
             new BackupServices(
@@ -51,7 +53,8 @@ record BackupComponent(Exporter exporter, Loader loader, TableRestores tables, B
             "halcyon.router.restore.read.bytes",
             "Bytes that restore jobs have verified or loaded through this router",
             jobs::restoredBytes);
-    var loader = new Loader(dispatch.dispatcher(), dispatch.admission(), sql.bulk(), context.clock());
+    var loader =
+        new Loader(dispatch.dispatcher(), dispatch.admission(), sql.bulk(), context.clock());
     return new BackupComponent(exporter, loader, tables, jobs);
   }
 

@@ -154,7 +154,9 @@ public final class HistoryRecords {
                     .setPartial(backup.getPartial())
                     .setIntervalMillis(backup.getIntervalMillis()));
     if (after.getBackupsCount() > BACKUPS_MAX) {
-      after.removeBackups(toEvict(after.getBackupsList())).setBackupsEvicted(history.getBackupsEvicted() + 1);
+      after
+          .removeBackups(toEvict(after.getBackupsList()))
+          .setBackupsEvicted(history.getBackupsEvicted() + 1);
     }
     return after.build();
   }

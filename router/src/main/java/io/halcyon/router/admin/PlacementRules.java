@@ -134,11 +134,16 @@ public final class PlacementRules {
     return fullNodes(view.current().state(), admin.cluster().getCapacitiesList(), shards);
   }
 
-  static List<Long> fullNodes(ClusterState state, List<NodeCapacity> nodes, Predicate<ShardRecord> shards) {
+  static List<Long> fullNodes(
+      ClusterState state, List<NodeCapacity> nodes, Predicate<ShardRecord> shards) {
     Set<Long> holders = new HashSet<>();
-    state.getShardsList().stream().filter(shards).map(ShardCapacity::holders).forEach(holders::addAll);
+    state.getShardsList().stream()
+        .filter(shards)
+        .map(ShardCapacity::holders)
+        .forEach(holders::addAll);
     return nodes.stream()
-        .filter(node -> (double) node.getDiskUsedBytes() > DiskLimits.REPAIR * (double) node.getDiskBytes())
+        .filter(node ->
+            (double) node.getDiskUsedBytes() > DiskLimits.REPAIR * (double) node.getDiskBytes())
         .map(NodeCapacity::getNode)
         .filter(holders::contains)
         .toList();

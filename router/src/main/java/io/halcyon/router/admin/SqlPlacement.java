@@ -57,14 +57,17 @@ public record SqlPlacement(PlacementRules cluster) implements ClusterPlacement {
     List<Integer> colocationShards = cluster.colocationShards();
     List<Long> full =
         cluster.fullNodes(shard ->
-            Lists.any(locations, location ->
-                location.colocated()
-                    ? shard.getId() == colocationShards.get(location.colocationGroup())
-                    : shard.getGroup() == location.group()));
+            Lists.any(
+                locations,
+                location ->
+                    location.colocated()
+                        ? shard.getId() == colocationShards.get(location.colocationGroup())
+                        : shard.getGroup() == location.group()));
     if (!full.isEmpty()) {
       throw new SqlError(
               SqlState.DISK_FULL,
-              "the disk of node %d is over %.0f%% full".formatted(full.getFirst(), 100 * DiskLimits.REPAIR))
+              "the disk of node %d is over %.0f%% full"
+                  .formatted(full.getFirst(), 100 * DiskLimits.REPAIR))
           .withHint("Enlarge its volume, or add nodes.");
     }
   }

@@ -99,7 +99,8 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
   }
 
   /// @throws SqlError 22023 if the request is malformed, 42501 if it needs a superuser
-  private BackupSpec specify(StartBackupJobRequest request, Job.Submitter submitter, boolean superuser) {
+  private BackupSpec specify(
+      StartBackupJobRequest request, Job.Submitter submitter, boolean superuser) {
     var parser = new BackupSpecParser(request);
     if (!superuser && parser.needsSuperuser()) {
       throw new SqlError(
@@ -111,41 +112,46 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
         parser.parse(
             Instant.ofEpochMilli(services.clock().millis()),
             submitter.session().zone(),
- services.destinations());
+            services.destinations());
     try {
       BackupDirectory place = services.destinations().backups(spec.place());
       if (!superuser) {
- requireOutsideSeries(spec, place);
- }
- if (spec.kind().equals(BackupSpec.RECURRING)) {
+        requireOutsideSeries(spec, place);
+      }
+      if (spec.kind().equals(BackupSpec.RECURRING)) {
         services.requireOwnSeries(place);
       }
     } catch (IOException | BackupException e) {
       throw PartProblem.of(e).toSqlError();
     }
     if (spec.mode() != BackupSpec.Mode.RESTORE && spec.at() == 0 && !spec.database().isEmpty()) {
-      var _ = DatabaseStorage.of(services.storage().readSnapshot(CatalogStore::load), spec.database());
+      var _ =
+          DatabaseStorage.of(services.storage().readSnapshot(CatalogStore::load), spec.database());
     }
     return spec;
   }
 
-  /// A backup in a series could be restored as its newest, and one that is based on a rotated backup
-  /// keeps that from expiring.
+  /// A backup in a series could be restored as its newest, and one that is based on a rotated
+  /// backup keeps that from expiring.
   private void requireOutsideSeries(BackupSpec spec, BackupDirectory place) throws IOException {
     String base = spec.base();
     String path = spec.place().path();
     BackupDirectory root = services.root(spec);
     String parent = path.substring(0, Math.max(0, path.lastIndexOf('/')));
-    Set<String> targets = Set.copyOf(List.of(spec.place().target(), spec.place().withPath(parent).target()));
+    Set<String> targets =
+        Set.copyOf(List.of(spec.place().target(), spec.place().withPath(parent).target()));
     boolean ofJob =
         Stream.of(BackupSpec.RECURRING, BackupSpec.CONTINUOUS)
             .flatMap(kind -> services.jobs().unfinished(kind).stream())
-            .anyMatch(other -> targets.contains(BackupSpec.BACKUP.specificationOf(other.job()).place().target()));
+            .anyMatch(other ->
+                targets.contains(BackupSpec.BACKUP.specificationOf(other.job()).place().target()));
     if (ofJob
         || SeriesFolders.isNamedLikeRotated(place)
         || (base != null && SeriesFolders.isNamedLikeRotated(root.at(base)))
         || new Archive(root.at(parent)).exists()
-        || Lists.any(root.at(parent).store().below(), each -> SeriesFolders.isNamedLikeRotated(root.at(each.place())))) {
+        || Lists.any(
+            root.at(parent).store().below(),
+            each -> SeriesFolders.isNamedLikeRotated(root.at(each.place())))) {
       throw new SqlError(
               SqlState.INSUFFICIENT_PRIVILEGE,
               "only a superuser may write a backup into a series or a continuous backup, or base one on a rotated backup")
@@ -158,24 +164,28 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
   private int submit(BackupSpec spec, String statement, Job.Submitter submitter, int role) {
     JobTask task = spec.kind().task(spec, spec.place().target(), role);
     int id =
-        services.jobs().transact(transaction -> {
-          for (JobReport report : JobStore.unfinished(transaction, spec.kind())) {
-            Job job = report.job();
-            BackupSpec other = spec.kind().specificationOf(job);
-            if (spec.request() != 0 && other.request() == spec.request()) {
-              return job.id();
-            }
-            if (spec.everyMillis() > 0 && other.place().target().equals(spec.place().target())) {
-              requireNotStopping(job);
-              if (!other.equals(spec)) {
-                JobStore.put(
-                    transaction, Job.ofTask(job.id(), statement, submitter, task).withState(job.state()));
+        services
+            .jobs()
+            .transact(transaction -> {
+              for (JobReport report : JobStore.unfinished(transaction, spec.kind())) {
+                Job job = report.job();
+                BackupSpec other = spec.kind().specificationOf(job);
+                if (spec.request() != 0 && other.request() == spec.request()) {
+                  return job.id();
+                }
+                if (spec.everyMillis() > 0
+                    && other.place().target().equals(spec.place().target())) {
+                  requireNotStopping(job);
+                  if (!other.equals(spec)) {
+                    JobStore.put(
+                        transaction,
+                        Job.ofTask(job.id(), statement, submitter, task).withState(job.state()));
+                  }
+                  return job.id();
+                }
               }
-              return job.id();
-            }
-          }
-          return services.jobs().submitIn(transaction, statement, submitter, task);
-        });
+              return services.jobs().submitIn(transaction, statement, submitter, task);
+            });
     services.jobs().runners().start(id);
     return id;
   }
@@ -183,7 +193,8 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
   private static void requireNotStopping(Job job) {
     if (job.stopping() != null) {
       throw new SqlError(
-              SqlState.OBJECT_IN_USE, "job %d is still cleaning up in that location".formatted(job.id()))
+              SqlState.OBJECT_IN_USE,
+              "job %d is still cleaning up in that location".formatted(job.id()))
           .withHint("Retry when it has ended.");
     }
   }
@@ -196,7 +207,7 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
       String user = role == null ? RoleDescriptor.FIRST.name() : role.name();
       var submitter = Job.Submitter.ofRole(user, catalog.database(), services.clock().millis());
       BackupSpec spec = specify(request, submitter, true);
-      
+
       int id = submit(spec, statement(request, spec), submitter, role == null ? 0 : role.id());
       return StartBackupJobResponse.newBuilder().setJob(id).build();
     } catch (SqlError e) {
@@ -221,8 +232,10 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
         };
     StringJoiner options = new StringJoiner(", ", " WITH (", ")").setEmptyValue("");
     new TreeMap<>(request.getOptionsMap())
-        .forEach((name, value) -> options.add(value.isEmpty() ? name : name + " = " + literal(value)));
-    return "%s %s %s%s".formatted(verb, QuotedName.of(spec.place().name()), literal(spec.place().path()), options);
+        .forEach(
+            (name, value) -> options.add(value.isEmpty() ? name : name + " = " + literal(value)));
+    return "%s %s %s%s"
+        .formatted(verb, QuotedName.of(spec.place().name()), literal(spec.place().path()), options);
   }
 
   private static String literal(String text) {

@@ -118,7 +118,8 @@ final class BackupRunner implements JobRunner<BackupSpec> {
     execution.succeed(result);
   }
 
-  private static BackupSummary take(BackupSpec spec, SharedExecution execution, BackupDirectory place)
+  private static BackupSummary take(
+      BackupSpec spec, SharedExecution execution, BackupDirectory place)
       throws IOException, InterruptedException {
     Backups backups = new Backups(execution, execution.cluster());
     if (spec.mode() == BackupSpec.Mode.ROTATE) {
@@ -127,7 +128,11 @@ final class BackupRunner implements JobRunner<BackupSpec> {
     String base = spec.base();
     return backups.create(
         new BackupRun.Request(
-            place, spec.at(), base == null ? null : execution.root().at(base), spec.range(), spec.database()),
+            place,
+            spec.at(),
+            base == null ? null : execution.root().at(base),
+            spec.range(),
+            spec.database()),
         spec.schedule());
   }
 
@@ -153,7 +158,7 @@ final class BackupRunner implements JobRunner<BackupSpec> {
       try {
         Duration wait = new Backups(execution, execution.cluster()).untilDue(rotation);
         if (wait.isZero()) {
- services.requireOwnSeries(place);
+          services.requireOwnSeries(place);
           long at = HlcTimestamp.parse(take(spec, execution, place).timestamp()).packed();
           execution.report(progress -> writing(progress, place).withHighWater(at));
           execution.reset();
@@ -185,7 +190,9 @@ final class BackupRunner implements JobRunner<BackupSpec> {
     Duration interval = Duration.ofMillis(spec.everyMillis());
     var settings =
         new ContinuousBackup.Settings(
-            interval, Duration.ofMillis(spec.fullEveryMillis()), Duration.ofMillis(spec.keepMillis()));
+            interval,
+            Duration.ofMillis(spec.fullEveryMillis()),
+            Duration.ofMillis(spec.keepMillis()));
     try (var backup =
         new ContinuousBackup(
             execution, execution.cluster(), new Archive(place), settings, new GapLog(job.id()))) {
@@ -199,7 +206,10 @@ final class BackupRunner implements JobRunner<BackupSpec> {
           execution.report(progress -> progress.withHighWater(backup.head()));
         } catch (IOException | HalcyonException e) {
           String problem = PartProblem.of(e).message();
-          log.atWarn().addKeyValue("job", job.id()).addKeyValue("problem", problem).log("a continuous backup tries again");
+          log.atWarn()
+              .addKeyValue("job", job.id())
+              .addKeyValue("problem", problem)
+              .log("a continuous backup tries again");
           job.reportTrouble(problem);
         }
         pause(job, interval.minusNanos(services.clock().monotonicNanos() - began));
@@ -220,12 +230,18 @@ final class BackupRunner implements JobRunner<BackupSpec> {
 
     @Override
     public void fullBackup(Manifest manifest) {
-      log.atInfo().addKeyValue("job", job).addKeyValue("at", manifest.moment()).log("full backup taken");
+      log.atInfo()
+          .addKeyValue("job", job)
+          .addKeyValue("at", manifest.moment())
+          .log("full backup taken");
     }
 
     @Override
     public void gap(String message) {
-      log.atError().addKeyValue("job", job).addKeyValue("problem", message).log("a continuous backup has a gap");
+      log.atError()
+          .addKeyValue("job", job)
+          .addKeyValue("problem", message)
+          .log("a continuous backup has a gap");
     }
   }
 
@@ -243,7 +259,9 @@ final class BackupRunner implements JobRunner<BackupSpec> {
         spec.newest()
             ? execution
                 .root()
-                .at(execution.once("newest", String.class, () -> execution.locate(NewestBackup.in(place))))
+                .at(
+                    execution.once(
+                        "newest", String.class, () -> execution.locate(NewestBackup.in(place))))
             : place;
     Function<RestoreRun.Result, JobResult> result =
         restored -> new JobResult(from.store().place(), null, restored, execution.bytesByRouter());
@@ -266,7 +284,8 @@ final class BackupRunner implements JobRunner<BackupSpec> {
       PartProblem problem = PartProblem.of(e);
       throw new PartProblem(
               problem.kind(),
-              problem.message() + "; key-value pairs may have been written, so a new restore needs the option overwrite")
+              problem.message()
+                  + "; key-value pairs may have been written, so a new restore needs the option overwrite")
           .toSqlError();
     }
   }

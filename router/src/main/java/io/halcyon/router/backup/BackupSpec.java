@@ -32,11 +32,12 @@ public record BackupSpec(
     long fullEveryMillis,
     long keepMillis,
     long rate,
-    
     long request) {
   static final JobKind<BackupSpec> BACKUP = kind("backup", JobKind.Lifetime.FINITE);
-  static final JobKind<BackupSpec> RECURRING = kind("recurring backup", JobKind.Lifetime.CONTINUOUS);
-  static final JobKind<BackupSpec> CONTINUOUS = kind("continuous backup", JobKind.Lifetime.CONTINUOUS);
+  static final JobKind<BackupSpec> RECURRING =
+      kind("recurring backup", JobKind.Lifetime.CONTINUOUS);
+  static final JobKind<BackupSpec> CONTINUOUS =
+      kind("continuous backup", JobKind.Lifetime.CONTINUOUS);
   static final JobKind<BackupSpec> RESTORE = kind("restore", JobKind.Lifetime.FINITE);
   static final List<JobKind<BackupSpec>> KINDS = List.of(BACKUP, RECURRING, CONTINUOUS, RESTORE);
 

@@ -58,12 +58,15 @@ final class BackupSpecParser {
     List<String> known = OPTIONS.getOrDefault(mode, List.of());
     for (String option : options.keySet()) {
       if (!known.contains(option)) {
-        throw invalid("option \"%s\" does not apply here; these do: %s".formatted(option, String.join(", ", known)));
+        throw invalid(
+            "option \"%s\" does not apply here; these do: %s"
+                .formatted(option, String.join(", ", known)));
       }
     }
     boolean continuous = mode == BackupSpec.Mode.CONTINUOUS;
     boolean retains = continuous || mode == BackupSpec.Mode.ROTATE;
-    long every = continuous ? millis("interval", Duration.ofSeconds(10)) : millis("every", Duration.ZERO);
+    long every =
+        continuous ? millis("interval", Duration.ofSeconds(10)) : millis("every", Duration.ZERO);
     if (!continuous && every != 0 && every < EVERY_MIN.toMillis()) {
       throw invalid("option \"every\" must be at least 1s");
     }
@@ -88,8 +91,7 @@ final class BackupSpecParser {
         retains ? millis("full_every", Duration.ofDays(continuous ? 1 : 7)) : 0,
         retains ? millis("keep", Duration.ofDays(continuous ? 7 : 30)) : 0,
         value("rate", BackupSpecParser::rate, 0L),
-        
- every == 0 ? request.getRequestId() : 0);
+        every == 0 ? request.getRequestId() : 0);
   }
 
   /// Returns whether the job would restore, or change the retention of backups or of history.

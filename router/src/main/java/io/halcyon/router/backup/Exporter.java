@@ -136,7 +136,6 @@ public final class Exporter {
             .setResume(page.getResume())
             .setResumeTimestamp(page.getResumeTimestamp())
             .setAllVersions(request.getAllVersions())
-            
             .build();
       }
       if (dispatcher.nowNanos() - deadline > 0) {

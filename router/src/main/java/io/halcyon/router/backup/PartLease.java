@@ -49,19 +49,25 @@ final class PartLease implements RouterCluster.Fence, AutoCloseable {
       BackupServices services, PartStore.Stage stage, PartStore.LeasedPart seen) {
     PartStore store = new PartStore(stage.job());
     Optional<PartStore.LeasedPart> claimed =
-        services.jobs().transact(transaction -> {
-          PartStore.LeasedPart part = store.part(transaction, seen);
-          if (part == null
-              || !stage.equals(store.stage(transaction))
-              || !isClaimable(part, services.routerId(), transaction.readTimestamp())) {
-            return Optional.empty();
-          }
-          var mine =
-              new PartStore.LeasedPart(
-                  part.id(), part.part(), Randomness.identity(), services.routerId(), end(services, transaction));
-          store.put(transaction, mine);
-          return Optional.of(mine);
-        });
+        services
+            .jobs()
+            .transact(transaction -> {
+              PartStore.LeasedPart part = store.part(transaction, seen);
+              if (part == null
+                  || !stage.equals(store.stage(transaction))
+                  || !isClaimable(part, services.routerId(), transaction.readTimestamp())) {
+                return Optional.empty();
+              }
+              var mine =
+                  new PartStore.LeasedPart(
+                      part.id(),
+                      part.part(),
+                      Randomness.identity(),
+                      services.routerId(),
+                      end(services, transaction));
+              store.put(transaction, mine);
+              return Optional.of(mine);
+            });
     return claimed.map(part -> new PartLease(services, stage, part).startRenewing()).orElse(null);
   }
 
@@ -83,7 +89,8 @@ final class PartLease implements RouterCluster.Fence, AutoCloseable {
       return false;
     }
     try {
-      held = services.storage().transact(transaction -> hold(transaction, stored(transaction).part()));
+      held =
+          services.storage().transact(transaction -> hold(transaction, stored(transaction).part()));
       return true;
     } catch (RunningJob.Stopped _) {
       stopped = true;
@@ -94,7 +101,11 @@ final class PartLease implements RouterCluster.Fence, AutoCloseable {
   private PartStore.LeasedPart hold(StorageTransaction transaction, Part part) {
     var next =
         new PartStore.LeasedPart(
-            held.id(), part, held.holder(), held.router(), Math.max(held.until(), end(services, transaction)));
+            held.id(),
+            part,
+            held.holder(),
+            held.router(),
+            Math.max(held.until(), end(services, transaction)));
     store.put(transaction, next);
     return next;
   }
@@ -118,10 +129,10 @@ final class PartLease implements RouterCluster.Fence, AutoCloseable {
   }
 
   boolean isStopped() {
- return stopped;
- }
+    return stopped;
+  }
 
- void stop() {
+  void stop() {
     stopped = true;
   }
 
@@ -152,22 +163,26 @@ final class PartLease implements RouterCluster.Fence, AutoCloseable {
     loading = false;
     var share = new PartStore.Share(services.routerAddress().get(), step.records(), bytes);
     Optional<PartStore.LeasedPart> next =
-        services.jobs().transact(transaction -> {
-          require(transaction);
-          DataFile file = step.file();
-          if (file != null) {
-            store.addFile(transaction, held.part().group(), task, file);
-          }
-          store.addShare(transaction, services.routerId(), share);
-          if (step.rest().isEmpty()) {
-            store.remove(transaction, held);
-            return Optional.empty();
-          }
-          step.rest().stream()
-              .skip(1)
-              .forEach(part -> store.put(transaction, PartStore.LeasedPart.free(Randomness.identity(), part)));
-          return Optional.of(hold(transaction, step.rest().getFirst()));
-        });
+        services
+            .jobs()
+            .transact(transaction -> {
+              require(transaction);
+              DataFile file = step.file();
+              if (file != null) {
+                store.addFile(transaction, held.part().group(), task, file);
+              }
+              store.addShare(transaction, services.routerId(), share);
+              if (step.rest().isEmpty()) {
+                store.remove(transaction, held);
+                return Optional.empty();
+              }
+              step.rest().stream()
+                  .skip(1)
+                  .forEach(part ->
+                      store.put(
+                          transaction, PartStore.LeasedPart.free(Randomness.identity(), part)));
+              return Optional.of(hold(transaction, step.rest().getFirst()));
+            });
     released = next.isEmpty();
     held = next.orElse(held);
     return !released;
@@ -176,14 +191,16 @@ final class PartLease implements RouterCluster.Fence, AutoCloseable {
   /// Tells the job's owner why a step has failed, unless the part is lost.
   void report(PartProblem problem) {
     var _ =
-        services.jobs().transact(transaction -> {
-          require(transaction);
-          PartStore.Stage stage = Objects.requireNonNull(store.stage(transaction));
-          if (stage.problem() == null) {
-            store.put(transaction, new PartStore.Stage(stage.job(), task, problem));
-          }
-          return true;
-        });
+        services
+            .jobs()
+            .transact(transaction -> {
+              require(transaction);
+              PartStore.Stage stage = Objects.requireNonNull(store.stage(transaction));
+              if (stage.problem() == null) {
+                store.put(transaction, new PartStore.Stage(stage.job(), task, problem));
+              }
+              return true;
+            });
   }
 
   /// Frees the part: at once, or at the lease's end if a batch may be in flight.
@@ -195,14 +212,17 @@ final class PartLease implements RouterCluster.Fence, AutoCloseable {
     }
     released = true;
     try {
-      services.storage().update(transaction -> {
-        PartStore.LeasedPart part = store.part(transaction, held);
-        if (part != null && part.holder() == held.holder()) {
-          store.put(
-              transaction,
-              new PartStore.LeasedPart(part.id(), part.part(), 0, 0, loading ? part.until() : 0));
-        }
-      });
+      services
+          .storage()
+          .update(transaction -> {
+            PartStore.LeasedPart part = store.part(transaction, held);
+            if (part != null && part.holder() == held.holder()) {
+              store.put(
+                  transaction,
+                  new PartStore.LeasedPart(
+                      part.id(), part.part(), 0, 0, loading ? part.until() : 0));
+            }
+          });
     } catch (HalcyonException | SqlError e) {
       log.atDebug().setCause(e).log("a part's lease is left to expire");
     }

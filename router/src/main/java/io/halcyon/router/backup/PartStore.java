@@ -227,7 +227,8 @@ record PartStore(int job) {
   }
 
   private static List<byte[]> firstKeys(StorageReads transaction, KeyEncoder prefix, int limit) {
-    var request = new StorageReads.ScanRequest(PrefixScan.range(prefix.toBytes()), limit, false, null, 0);
+    var request =
+        new StorageReads.ScanRequest(PrefixScan.range(prefix.toBytes()), limit, false, null, 0);
     return transaction.scan(request).keys();
   }
 
@@ -263,6 +264,7 @@ record PartStore(int job) {
   }
 
   private static SqlError damaged(IOException e) {
-    return new SqlError(SqlState.DATA_CORRUPTED, "the record of a job's part is damaged: " + e.getMessage());
+    return new SqlError(
+        SqlState.DATA_CORRUPTED, "the record of a job's part is damaged: " + e.getMessage());
   }
 }

@@ -41,7 +41,10 @@ final class PartWorkers implements AutoCloseable {
   /// A step takes up to 50 MiB of heap, and about a core.
   private static final int STEPS_MAX =
       Math.clamp(
-          Math.min(Runtime.getRuntime().availableProcessors(), Runtime.getRuntime().maxMemory() >> 28), 2, 8);
+          Math.min(
+              Runtime.getRuntime().availableProcessors(), Runtime.getRuntime().maxMemory() >> 28),
+          2,
+          8);
 
   private final BackupServices services;
   private final Semaphore wakeups = new Semaphore(0);
@@ -71,10 +74,12 @@ final class PartWorkers implements AutoCloseable {
     synchronized Task.Work<? super Loads> work(PartLease lease) throws IOException {
       if (work == null) {
         byte[] stored =
-            services.storage().readSnapshot(snapshot -> {
-              lease.require(snapshot);
-              return new PartStore(stage.job()).decision(snapshot, TASK);
-            });
+            services
+                .storage()
+                .readSnapshot(snapshot -> {
+                  lease.require(snapshot);
+                  return new PartStore(stage.job()).decision(snapshot, TASK);
+                });
         var task = (Task<? super Loads>) PartStore.expand(stored, Task.class);
         work = task.open(services.root(spec));
       }
@@ -111,7 +116,8 @@ final class PartWorkers implements AutoCloseable {
       while (!closed) {
         boolean woken = wakeups.tryAcquire(pauseMillis, TimeUnit.MILLISECONDS);
         var _ = wakeups.drainPermits();
-        pauseMillis = woken ? SEARCH_MIN.toMillis() : Math.min(2 * pauseMillis, SEARCH_MAX.toMillis());
+        pauseMillis =
+            woken ? SEARCH_MIN.toMillis() : Math.min(2 * pauseMillis, SEARCH_MAX.toMillis());
         try {
           search();
         } catch (HalcyonException | SqlError e) {
@@ -178,15 +184,19 @@ final class PartWorkers implements AutoCloseable {
     }
     long self = services.routerId();
     List<PartStore.LeasedPart> claimable =
-        services.storage().readSnapshot(snapshot ->
-            new PartStore(open.stage.job())
-                .parts(snapshot, services.groups()).stream()
-                    .filter(part -> PartLease.isClaimable(part, self, snapshot.readTimestamp()))
-                    // Routers try the parts of others in different orders, so they rarely collide.
-                    .sorted(
-                        Comparator.comparing((PartStore.LeasedPart part) -> !part.isReservedFor(self))
-                            .thenComparingInt(part -> Hashes.of(part.id() ^ self)))
-                    .toList());
+        services
+            .storage()
+            .readSnapshot(snapshot ->
+                new PartStore(open.stage.job())
+                    .parts(snapshot, services.groups()).stream()
+                        .filter(part -> PartLease.isClaimable(part, self, snapshot.readTimestamp()))
+                        // Routers try the parts of others in different orders, so they rarely
+                        // collide.
+                        .sorted(
+                            Comparator.comparing(
+                                    (PartStore.LeasedPart part) -> !part.isReservedFor(self))
+                                .thenComparingInt(part -> Hashes.of(part.id() ^ self)))
+                        .toList());
     for (PartStore.LeasedPart part : claimable) {
       PartLease lease = mayBeginStep(open) ? PartLease.claim(services, open.stage, part) : null;
       if (lease != null) {
@@ -215,7 +225,10 @@ final class PartWorkers implements AutoCloseable {
         lease.report(PartProblem.of(e));
       }
     } catch (RunningJob.Stopped | InterruptedException | HalcyonException | SqlError e) {
-      log.atDebug().addKeyValue("job", open.stage.job()).setCause(e).log("a part is left to others");
+      log.atDebug()
+          .addKeyValue("job", open.stage.job())
+          .setCause(e)
+          .log("a part is left to others");
     } finally {
       running.remove(lease);
       searchSoon();
@@ -229,7 +242,14 @@ final class PartWorkers implements AutoCloseable {
     boolean more;
     do {
       lease.requireRunning();
-      var pace = new StepPace(lease, open.rate, services.clock(), exports, services.lease().dividedBy(3), exports ? exported : restored);
+      var pace =
+          new StepPace(
+              lease,
+              open.rate,
+              services.clock(),
+              exports,
+              services.lease().dividedBy(3),
+              exports ? exported : restored);
       Task.Step step = work.step(lease.part(), cluster, pace);
       try {
         more = lease.commit(step, pace.bytes());
@@ -252,7 +272,8 @@ final class PartWorkers implements AutoCloseable {
     long end = services.clock().monotonicNanos() + CLOSE_WAIT.toNanos();
     try {
       for (Thread thread : running.values()) {
-        if (thread.isAlive() && !thread.join(Duration.ofNanos(end - services.clock().monotonicNanos()))) {
+        if (thread.isAlive()
+            && !thread.join(Duration.ofNanos(end - services.clock().monotonicNanos()))) {
           thread.interrupt();
         }
       }

@@ -80,8 +80,7 @@ final class RecordLoad implements Loads.Load {
     if (record.isDeletion() || (expiresAt != 0 && expiresAt <= now)) {
       return write.setDelete(Write.Delete.getDefaultInstance()).build();
     }
-    ByteString value =
-        UnsafeByteOperations.unsafeWrap(record.value());
+    ByteString value = UnsafeByteOperations.unsafeWrap(record.value());
     return write
         .setPut(
             Write.Put.newBuilder()

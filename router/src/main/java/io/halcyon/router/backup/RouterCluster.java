@@ -52,8 +52,8 @@ final class RouterCluster implements Loads, BackupRegistry {
 
   @Override
   public BeginExportResponse begin(BeginExportRequest request) {
-    return retried(
-        () -> services.tables().withDatabase(services.exporter().begin(request), request.getDatabase()));
+    return retried(() ->
+        services.tables().withDatabase(services.exporter().begin(request), request.getDatabase()));
   }
 
   @Override
@@ -85,11 +85,13 @@ final class RouterCluster implements Loads, BackupRegistry {
   private void write(List<Write> writes) {
     var _ =
         retried(() ->
-            services.storage().transact(transaction -> {
-              fence.require(transaction);
-              writes.forEach(write -> add(transaction, write));
-              return true;
-            }));
+            services
+                .storage()
+                .transact(transaction -> {
+                  fence.require(transaction);
+                  writes.forEach(write -> add(transaction, write));
+                  return true;
+                }));
   }
 
   private static void add(StorageWrites transaction, Write write) {
@@ -100,7 +102,8 @@ final class RouterCluster implements Loads, BackupRegistry {
     } else if (put.getTtlMillis() == 0) {
       transaction.put(key, put.getValue().toByteArray());
     } else {
-      transaction.putWithTtl(key, put.getValue().toByteArray(), Duration.ofMillis(put.getTtlMillis()));
+      transaction.putWithTtl(
+          key, put.getValue().toByteArray(), Duration.ofMillis(put.getTtlMillis()));
     }
   }
 

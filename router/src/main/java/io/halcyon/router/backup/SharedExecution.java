@@ -103,7 +103,8 @@ final class SharedExecution implements Execution<Loads>, RouterCluster.Fence {
     byte[] stored = PartStore.compress(value);
     update(transaction -> {
       if (store.decision(transaction, name).length > 0) {
-        throw new HalcyonException(new Failure.Unavailable("an earlier attempt has committed late"));
+        throw new HalcyonException(
+            new Failure.Unavailable("an earlier attempt has committed late"));
       }
       store.putDecision(transaction, name, stored);
     });
@@ -131,7 +132,8 @@ final class SharedExecution implements Execution<Loads>, RouterCluster.Fence {
   /// Returns the placement groups in which the job may have parts and files.
   private List<Integer> groups(StorageReads transaction) {
     if (services.view().current().epoch() < stages(transaction).epoch()) {
-      throw new HalcyonException(new Failure.Unavailable("the router has an older ring than the job"));
+      throw new HalcyonException(
+          new Failure.Unavailable("the router has an older ring than the job"));
     }
     return services.groups();
   }
@@ -172,11 +174,13 @@ final class SharedExecution implements Execution<Loads>, RouterCluster.Fence {
     long reportAt = services.clock().monotonicNanos() + REPORT_EVERY.toNanos();
     for (long pause = POLL_MIN.toNanos(); ; pause = Math.min(2 * pause, POLL_MAX.toNanos())) {
       job.awaitRunning();
-      PartStore.Stage now = services.storage().<PartStore.@Nullable Stage>readSnapshot(store::stage);
+      PartStore.Stage now =
+          services.storage().<PartStore.@Nullable Stage>readSnapshot(store::stage);
       PartProblem problem = now == null ? null : now.problem();
       if (now != null && problem != null) {
         if (problem.kind() == PartProblem.Kind.TRANSIENT) {
-          update(transaction -> store.put(transaction, new PartStore.Stage(now.job(), now.task(), null)));
+          update(transaction ->
+              store.put(transaction, new PartStore.Stage(now.job(), now.task(), null)));
         }
         problem.raise();
       }
@@ -188,12 +192,15 @@ final class SharedExecution implements Execution<Loads>, RouterCluster.Fence {
         throw new BackupException("the job's parts have been stopped");
       }
       // Progress ends a job's trouble, but that of a recurring one lasts until a backup succeeds.
-      boolean troubled = BackupSpec.RECURRING.includes(job.job()) && job.lease().run().trouble() != null;
+      boolean troubled =
+          BackupSpec.RECURRING.includes(job.job()) && job.lease().run().trouble() != null;
       if (!troubled && services.clock().monotonicNanos() - reportAt > 0) {
         reportAt = services.clock().monotonicNanos() + REPORT_EVERY.toNanos();
         JobProgress counts = read(this::counts);
-        Double fraction = recordsAtEnd == 0 ? null : Math.min(1, (double) counts.rows() / recordsAtEnd);
-        report(progress -> progress.withCounts(counts.rows(), counts.bytes()).withFraction(fraction));
+        Double fraction =
+            recordsAtEnd == 0 ? null : Math.min(1, (double) counts.rows() / recordsAtEnd);
+        report(
+            progress -> progress.withCounts(counts.rows(), counts.bytes()).withFraction(fraction));
       }
       LockSupport.parkNanos(pause);
       if (Thread.interrupted()) {
@@ -220,7 +227,8 @@ final class SharedExecution implements Execution<Loads>, RouterCluster.Fence {
   Map<String, Long> bytesByRouter() {
     return read(store::shares).stream()
         .collect(
-            Collectors.toMap(PartStore.Share::address, PartStore.Share::bytes, Long::sum, TreeMap::new));
+            Collectors.toMap(
+                PartStore.Share::address, PartStore.Share::bytes, Long::sum, TreeMap::new));
   }
 
   @Override
@@ -267,10 +275,11 @@ final class SharedExecution implements Execution<Loads>, RouterCluster.Fence {
   public void stopParts() {
     update(store::removeStage);
     workers.searchSoon();
-    while (read(snapshot ->
-        Lists.any(
-            store.parts(snapshot, services.groups()),
-            part -> part.mayWriteAt(snapshot.readTimestamp())))) {
+    while (read(
+        snapshot ->
+            Lists.any(
+                store.parts(snapshot, services.groups()),
+                part -> part.mayWriteAt(snapshot.readTimestamp())))) {
       job.sleep(POLL_MAX);
       if (job.mustStop()) {
         throw new RunningJob.Stopped();
@@ -304,7 +313,8 @@ final class SharedExecution implements Execution<Loads>, RouterCluster.Fence {
 
   /// Abandons storage ids, whose keys the routers then remove.
   void abandon(Collection<Integer> shadows) {
-    for (List<Integer> some : shadows.stream().gather(Gatherers.windowFixed(PrefixScan.PAGE)).toList()) {
+    for (List<Integer> some :
+        shadows.stream().gather(Gatherers.windowFixed(PrefixScan.PAGE)).toList()) {
       update(transaction -> {
         for (int shadow : some) {
           var _ =
@@ -333,7 +343,10 @@ final class SharedExecution implements Execution<Loads>, RouterCluster.Fence {
     JobResult outcome = Objects.requireNonNull(result);
     job.succeedIn(
         transaction,
-        counts(transaction).withFraction(1.0).withHighWater(outcome.timestamp()).withCheckpoint(outcome));
+        counts(transaction)
+            .withFraction(1.0)
+            .withHighWater(outcome.timestamp())
+            .withCheckpoint(outcome));
     store.removeDecisionsAndShares(transaction);
   }
 
@@ -352,10 +365,12 @@ final class SharedExecution implements Execution<Loads>, RouterCluster.Fence {
   }
 
   private <R> R transact(Function<StorageTransaction, R> work) {
-    return services.jobs().transact(transaction -> {
-      job.fence(transaction);
-      return work.apply(transaction);
-    });
+    return services
+        .jobs()
+        .transact(transaction -> {
+          job.fence(transaction);
+          return work.apply(transaction);
+        });
   }
 
   private void update(Consumer<StorageTransaction> work) {

@@ -46,8 +46,13 @@ final class StepPace implements Pace {
   /// @param checkpointAfter how much work the loss of this router may cost
   /// @param routerBytes counts for all steps of the router, also those that are lost
   StepPace(
-      PartLease lease, Rate rate, PhysicalClock clock, boolean endsEarly, Duration checkpointAfter, LongAdder routerBytes) {
- this.endsEarly = endsEarly;
+      PartLease lease,
+      Rate rate,
+      PhysicalClock clock,
+      boolean endsEarly,
+      Duration checkpointAfter,
+      LongAdder routerBytes) {
+    this.endsEarly = endsEarly;
     this.lease = lease;
     this.rate = rate;
     this.clock = clock;
@@ -61,7 +66,7 @@ final class StepPace implements Pace {
     routerBytes.add(more);
     long until = rate.charge(more, clock.monotonicNanos());
     while (!(endsEarly && lease.isStopped())) {
- lease.requireRunning();
+      lease.requireRunning();
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }

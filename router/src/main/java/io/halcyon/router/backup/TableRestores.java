@@ -94,10 +94,11 @@ public final class TableRestores {
     return answer(() -> {
       TableRestore restore = restore(request.getTables());
       TableRestore.Loaded loaded = restore.inspect(storage, request.getNumbersMap());
-      engine.analyzeSoon(engine.changeCatalog(transaction -> {
-        alongside.accept(transaction);
-        return restore.finish(transaction, loaded);
-      }));
+      engine.analyzeSoon(
+          engine.changeCatalog(transaction -> {
+            alongside.accept(transaction);
+            return restore.finish(transaction, loaded);
+          }));
       return FinishTablesResponse.getDefaultInstance();
     });
   }
@@ -111,7 +112,8 @@ public final class TableRestores {
     }
     return answer(() -> {
       var database =
-          DatabaseStorage.of(storage.readSnapshotAt(plan.getAtTimestamp(), CatalogStore::load), name);
+          DatabaseStorage.of(
+              storage.readSnapshotAt(plan.getAtTimestamp(), CatalogStore::load), name);
       return plan.toBuilder()
           .setDatabase(
               ExportedDatabase.newBuilder()

@@ -83,7 +83,8 @@ final class BackupService extends BackupGrpc.BackupImplBase {
   }
 
   @Override
-  public void getBackupJob(GetBackupJobRequest request, StreamObserver<GetBackupJobResponse> observer) {
+  public void getBackupJob(
+      GetBackupJobRequest request, StreamObserver<GetBackupJobResponse> observer) {
     answer(observer, () -> jobs.get(request));
   }
 

@@ -129,7 +129,11 @@ public final class RouterServer implements AutoCloseable {
                 new AdminService(services.admin(), services.keyNames(), ADMIN_TIMEOUT)
                     .bindService())
             .blocking(
-                new BackupService(services.exporter(), services.loader(), services.tables(), services.backupJobs())
+                new BackupService(
+                        services.exporter(),
+                        services.loader(),
+                        services.tables(),
+                        services.backupJobs())
                     .bindService())
             .service(new HistoryService(services.erasures(), ADMIN_TIMEOUT).bindService())
             .frames(frames)

@@ -29,8 +29,7 @@ public final class Tasks {
   ///
   /// @param atOnce the maximum number of items in progress
   /// @param look a callback invoked periodically on the calling thread
-  public static <T> void drain(
-      List<? extends T> items, int atOnce, Worker<T> worker, Runnable look)
+  public static <T> void drain(List<? extends T> items, int atOnce, Worker<T> worker, Runnable look)
       throws IOException, InterruptedException {
     Deque<T> waiting = new ArrayDeque<>(items);
     try (ExecutorService threads =

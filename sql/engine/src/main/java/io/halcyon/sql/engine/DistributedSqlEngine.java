@@ -15,6 +15,7 @@ import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.engine.catalog.SchemaChangeBarrier;
 import io.halcyon.sql.engine.catalog.TableCache;
 import io.halcyon.sql.engine.cron.CronScheduler;
+import io.halcyon.sql.engine.job.JobLease;
 import io.halcyon.sql.engine.job.JobRunner;
 import io.halcyon.sql.engine.job.JobRunners;
 import io.halcyon.sql.engine.job.RunningJob;
@@ -26,7 +27,6 @@ import io.halcyon.sql.engine.maintenance.VectorRetraining;
 import io.halcyon.sql.engine.schemachange.Backfills;
 import io.halcyon.sql.engine.schemachange.IndexRebuilds;
 import io.halcyon.sql.engine.schemachange.JobAttempt;
-import io.halcyon.sql.engine.job.JobLease;
 import io.halcyon.sql.engine.schemachange.JobControl;
 import io.halcyon.sql.engine.schemachange.JobSession;
 import io.halcyon.sql.engine.schemachange.Jobs;
@@ -253,13 +253,7 @@ public final class DistributedSqlEngine implements SqlEngine {
 
   private void runSubscription(RunningJob<Integer> job) {
     new SubscriptionWorker(
-            storage,
-            catalogs,
-            sources,
-            this::openSession,
-            config.subscriber(),
-            clock,
-            job)
+            storage, catalogs, sources, this::openSession, config.subscriber(), clock, job)
         .run();
   }
 

@@ -25,7 +25,8 @@ record CopyCheckpoint(long timestamp, List<Integer> shadowIds, int cursorAt, int
   }
 
   static CopyCheckpoint of(RunningJob<?> job) {
-    return Objects.requireNonNullElse(job.progress().checkpointAs(CopyCheckpoint.class), notStarted(0));
+    return Objects.requireNonNullElse(
+        job.progress().checkpointAs(CopyCheckpoint.class), notStarted(0));
   }
 
   static CopyCheckpoint notStarted(int restarts) {

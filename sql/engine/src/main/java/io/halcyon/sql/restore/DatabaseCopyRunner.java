@@ -1,12 +1,12 @@
 package io.halcyon.sql.restore;
 
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.catalog.store.JobProgress;
 import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
-import io.halcyon.core.failure.Failure;
-import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.engine.job.JobRunner;
 import io.halcyon.sql.engine.job.RunningJob;

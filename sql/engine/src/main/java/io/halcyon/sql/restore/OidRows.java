@@ -80,7 +80,8 @@ final class OidRows {
       Storage storage,
       CatalogSnapshot saved,
       TableDescriptor table,
-      Map<Integer, Integer> storageIds, String remedy) {
+      Map<Integer, Integer> storageIds,
+      String remedy) {
     this.remedy = remedy;
     this.storage = storage;
     this.saved = saved;
@@ -96,7 +97,13 @@ final class OidRows {
   /// @param heartbeat called periodically; may throw
   /// @throws SqlError if an OID cannot keep its meaning
   static List<OidRows> findAll(
-      Storage storage, CatalogSnapshot backup, List<Descriptor> objects, Map<Integer, Integer> storageIds, OidReferences references, String remedy, Runnable heartbeat) {
+      Storage storage,
+      CatalogSnapshot backup,
+      List<Descriptor> objects,
+      Map<Integer, Integer> storageIds,
+      OidReferences references,
+      String remedy,
+      Runnable heartbeat) {
     List<OidRows> all = new ArrayList<>();
     int rowsLeft = ROWS_MAX;
     for (Descriptor object : objects) {

@@ -24,9 +24,9 @@ import java.util.stream.Collectors;
 
 /// One database of a backup, or a template, with all its objects, to be restored as a new database.
 ///
-/// A backup's ownership and privileges are assigned to the cluster's roles of the same names. A missing role
-/// is an error, because its views and `SECURITY DEFINER` functions would otherwise run as a
-/// superuser.
+/// A backup's ownership and privileges are assigned to the cluster's roles of the same names. A
+/// missing role is an error, because its views and `SECURITY DEFINER` functions would otherwise run
+/// as a superuser.
 ///
 /// Used by one thread.
 final class RestoredDatabase {
@@ -40,7 +40,10 @@ final class RestoredDatabase {
   /// @param saved scoped to the database
   /// @param database its descriptor as it is restored
   private RestoredDatabase(
-      CatalogSnapshot saved, DatabaseDescriptor database, Predicate<Descriptor> included, UnaryOperator<Grant> restoredGrant) {
+      CatalogSnapshot saved,
+      DatabaseDescriptor database,
+      Predicate<Descriptor> included,
+      UnaryOperator<Grant> restoredGrant) {
     this.saved = saved;
     this.database = database;
     this.restoredGrant = restoredGrant;
@@ -54,7 +57,8 @@ final class RestoredDatabase {
 
   /// @throws SqlError if the backup lacks the database, the name is taken in the cluster, or the
   ///   cluster lacks a role
-  static RestoredDatabase ofBackup(CatalogSnapshot backup, RestoreScope scope, CatalogSnapshot target) {
+  static RestoredDatabase ofBackup(
+      CatalogSnapshot backup, RestoreScope scope, CatalogSnapshot target) {
     DatabaseDescriptor database =
         backup.database(RestoreScope.parts(scope.database(), 1).getFirst());
     if (database == null) {
@@ -71,7 +75,12 @@ final class RestoredDatabase {
           SqlState.DUPLICATE_DATABASE,
           "the cluster has the database \"%s\" already: give a new name with --as".formatted(name));
     }
-    var restored = new RestoredDatabase(backup.in(database.id()), database.named(name).withoutImpliedPublic(), _ -> true, grant -> grant);
+    var restored =
+        new RestoredDatabase(
+            backup.in(database.id()),
+            database.named(name).withoutImpliedPublic(),
+            _ -> true,
+            grant -> grant);
     restored.findRoles(target);
     return restored;
   }

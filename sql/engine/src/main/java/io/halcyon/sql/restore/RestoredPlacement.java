@@ -18,13 +18,11 @@ import io.halcyon.sql.catalog.store.TablespaceRules;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.Storage;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Decides which placement groups and colocation groups restored tables are loaded into. Group
@@ -68,8 +66,10 @@ record RestoredPlacement(
     Map<Integer, StorageLocation> missing = new HashMap<>();
     needed.stream()
         .filter(number -> !storageIds.containsKey(number))
-        .forEach(number -> missing.put(number, locations.getOrDefault(number, StorageLocation.SPREAD)));
-    storageIds.putAll(storage.transact(transaction -> StorageIdAllocator.allocateShadows(transaction, missing)));
+        .forEach(
+            number -> missing.put(number, locations.getOrDefault(number, StorageLocation.SPREAD)));
+    storageIds.putAll(
+        storage.transact(transaction -> StorageIdAllocator.allocateShadows(transaction, missing)));
     return storageIds;
   }
 

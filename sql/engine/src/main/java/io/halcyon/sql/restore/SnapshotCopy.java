@@ -75,7 +75,10 @@ final class SnapshotCopy {
   }
 
   private SnapshotCopy(
-      DatabaseCopyRunner engine, RunningJob<DatabaseCopy> job, StorageTransaction snapshot, TemplateCopy template) {
+      DatabaseCopyRunner engine,
+      RunningJob<DatabaseCopy> job,
+      StorageTransaction snapshot,
+      TemplateCopy template) {
     this.engine = engine;
     this.storage = engine.storage();
     this.job = job;
@@ -120,7 +123,8 @@ final class SnapshotCopy {
       var allocated = StorageIdAllocator.allocateShadows(transaction, template.locations());
       storageIds.putAll(allocated);
       return progress.withCheckpoint(
-          new CopyCheckpoint(snapshot.readTimestamp(), List.copyOf(allocated.values()), 0, restarts));
+          new CopyCheckpoint(
+              snapshot.readTimestamp(), List.copyOf(allocated.values()), 0, restarts));
     });
     renewalDueNanos = nanos() + RENEWAL_INTERVAL.toNanos();
     copyKeys();
@@ -149,7 +153,9 @@ final class SnapshotCopy {
     }
     try (KeyLoad load = storage.load(job::leasedUntil)) {
       for (List<SequenceDescriptor> some :
-          template.sequences().stream().gather(Gatherers.windowFixed(SEQUENCES_PER_READ)).toList()) {
+          template.sequences().stream()
+              .gather(Gatherers.windowFixed(SEQUENCES_PER_READ))
+              .toList()) {
         heartbeat();
         engine.sequences().copyPositions(some, snapshot, this::shadowOf, load);
       }
@@ -159,13 +165,21 @@ final class SnapshotCopy {
 
   private void copyTables(List<TableDescriptor> tables) {
     var throttle =
-        BackfillThrottle.of(job.job().asker().session().services().settings(), job.lease().run().setbacks());
+        BackfillThrottle.of(
+            job.job().asker().session().services().settings(), job.lease().run().setbacks());
     KeyLoad load = storage.load(job::leasedUntil);
     if (throttle.isLimited()) {
       load.expectShortRuns();
     }
     try (var copy =
-        new StorageCopy(storage, tables, this::shadowOf, load, engine.memory(), job::leasedUntil, this::heartbeat)) {
+        new StorageCopy(
+            storage,
+            tables,
+            this::shadowOf,
+            load,
+            engine.memory(),
+            job::leasedUntil,
+            this::heartbeat)) {
       byte[] next =
           checkpoint().cursorAt() == 0
               ? copy.source().start()
@@ -179,7 +193,8 @@ final class SnapshotCopy {
         next = copyRun(copy, next, throttle);
         if (next != null) {
           saveCursor(copy.targetOf(next), next, tables);
-          sleep(throttle.pauseAfter(progress.rows() - keysBefore, Duration.ofNanos(nanos() - since)));
+          sleep(
+              throttle.pauseAfter(progress.rows() - keysBefore, Duration.ofNanos(nanos() - since)));
         }
       }
     }
@@ -199,11 +214,13 @@ final class SnapshotCopy {
             () ->
                 copy.isFull()
                     || job.isPaused()
-                    || throttle.endsRun(copy.keysRead() - keysBefore, Duration.ofNanos(nanos() - since), false),
+                    || throttle.endsRun(
+                        copy.keysRead() - keysBefore, Duration.ofNanos(nanos() - since), false),
             _ -> heartbeat());
     JobProgress reached =
         progress.withCounts(
-            progress.rows() + copy.keysRead() - keysBefore, progress.bytes() + copy.bytesRead() - bytesBefore);
+            progress.rows() + copy.keysRead() - keysBefore,
+            progress.bytes() + copy.bytesRead() - bytesBefore);
     if (reached.bytes() >= CHECKED_BYTES_MIN) {
       storage.placement().checkDiskSpace(Set.copyOf(template.locations().values()));
     }
@@ -219,9 +236,12 @@ final class SnapshotCopy {
       expected += known == null || table.partitioned() ? 0 : known.rows() * table.indexes().size();
     }
     // Statistics may be stale or missing.
-    Double fraction = expected == 0 ? null : Math.min(0.99, (double) progress.rows() / (double) expected);
+    Double fraction =
+        expected == 0 ? null : Math.min(0.99, (double) progress.rows() / (double) expected);
     save(transaction ->
-        progress.withFraction(fraction).withCheckpoint(checkpoint().moveCursor(transaction, shadowId, next)));
+        progress
+            .withFraction(fraction)
+            .withCheckpoint(checkpoint().moveCursor(transaction, shadowId, next)));
   }
 
   private void publish() {
@@ -229,7 +249,8 @@ final class SnapshotCopy {
     for (int conflicts = 1; ; conflicts++) {
       awaitRunning();
       try {
-        List<TableDescriptor> unanalyzed = engine.changer().changeCatalog(transaction -> write(transaction, loaded));
+        List<TableDescriptor> unanalyzed =
+            engine.changer().changeCatalog(transaction -> write(transaction, loaded));
         if (progress.rows() >= ANALYZED_KEYS_MIN) {
           engine.analyzeSoon().accept(Lists.map(unanalyzed, TableDescriptor::id));
         }

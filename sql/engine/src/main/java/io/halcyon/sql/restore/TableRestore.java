@@ -6,13 +6,11 @@ import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
-import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.InvalidIndexes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.StoredTexts;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.SavedCatalog;
@@ -26,10 +24,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Immutable; thread-safe.
 public final class TableRestore {
-  private static final String OID_REMEDY = "restore the whole backup into an empty cluster, and use pg_dump";
+  private static final String OID_REMEDY =
+      "restore the whole backup into an empty cluster, and use pg_dump";
 
   private final SavedCatalog saved;
   private final RestoreScope scope;
@@ -143,7 +139,9 @@ public final class TableRestore {
     CatalogSnapshot backup = saved.snapshot();
     var references = new OidReferences(backup, target, selected.objects(), selected.existingIds());
     Loaded loaded = new Loaded(storageIds, storage.clusterVersion(), references);
-    loaded.oidRows.addAll(OidRows.findAll(storage, backup, selected.objects(), storageIds, references, OID_REMEDY, () -> {}));
+    loaded.oidRows.addAll(
+        OidRows.findAll(
+            storage, backup, selected.objects(), storageIds, references, OID_REMEDY, () -> {}));
     return loaded;
   }
 
@@ -199,7 +197,9 @@ public final class TableRestore {
     edit.replace(objects, dropped ? List.of(implied) : List.of());
     if (!scope.database().isEmpty()) {
       edit.replace(
-          RestoredDatabase.ofBackup(saved.snapshot(), scope, current).grantees(current, renumbering), List.of());
+          RestoredDatabase.ofBackup(saved.snapshot(), scope, current)
+              .grantees(current, renumbering),
+          List.of());
     } else if (!scope.isAll()) {
       new RestoredOwners(saved.snapshot(), current, selected.objects()).record(edit, renumbering);
       var calls = new RestoredCalls(saved.snapshot(), edit.snapshot(), renumbering);

@@ -20,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -64,7 +63,8 @@ final class TemplateCopy {
     for (TableDescriptor table : tables()) {
       Renumbering.storageIdsOf(List.of(table)).forEach(id -> locations.put(id, locationOf(table)));
     }
-    sequences().forEach(each -> locations.put(each.positionKey(), StorageLocation.colocatedWith(created)));
+    sequences()
+        .forEach(each -> locations.put(each.positionKey(), StorageLocation.colocatedWith(created)));
     return locations;
   }
 
@@ -94,11 +94,16 @@ final class TemplateCopy {
   /// @param snapshot the template's
   /// @param storageIds the shadow ids that have the keys, by the template's storage ids
   /// @throws io.halcyon.sql.error.SqlError 0A000 if a stored OID cannot be changed
-  Loaded inspect(Storage storage, StorageReads snapshot, Map<Integer, Integer> storageIds, Runnable heartbeat) {
+  Loaded inspect(
+      Storage storage,
+      StorageReads snapshot,
+      Map<Integer, Integer> storageIds,
+      Runnable heartbeat) {
     CatalogSnapshot whole = template.whole();
     var references = new OidReferences(whole, whole, restored.objects(), restored.roles());
     List<OidRows> oidRows =
-        OidRows.findAll(storage, whole, restored.objects(), storageIds, references, OID_REMEDY, heartbeat);
+        OidRows.findAll(
+            storage, whole, restored.objects(), storageIds, references, OID_REMEDY, heartbeat);
     Map<Integer, TableStatistics> statistics =
         new HashMap<>(StatisticsStore.load(snapshot, tables(), STATISTICS_BYTES_MAX));
     for (OidRows rows : oidRows) {
@@ -114,7 +119,9 @@ final class TemplateCopy {
     private final Map<Integer, TableStatistics> statistics;
 
     private Loaded(
-        Map<Integer, Integer> storageIds, List<OidRows> oidRows, Map<Integer, TableStatistics> statistics) {
+        Map<Integer, Integer> storageIds,
+        List<OidRows> oidRows,
+        Map<Integer, TableStatistics> statistics) {
       this.storageIds = storageIds;
       this.oidRows = oidRows;
       this.statistics = statistics;
@@ -130,20 +137,26 @@ final class TemplateCopy {
     /// @return the new tables without statistics
     /// @throws io.halcyon.sql.error.SqlError 54000 if the catalog would be too large
     List<TableDescriptor> write(
-        LockingAccess transaction, CatalogSnapshot current, RoleDescriptor owner, int clusterVersion) {
+        LockingAccess transaction,
+        CatalogSnapshot current,
+        RoleDescriptor owner,
+        int clusterVersion) {
       var renumbering =
           new Renumbering(Renumbering.allocateIds(transaction, restored.objects()), storageIds);
       CatalogEdit edit = new CatalogEdit(current);
       edit.replace(Lists.map(restored.objects(), each -> renumbering.of(placed(each))), List.of());
       edit.replace(restored.grantees(current, renumbering), List.of());
       Owners.transfer(
-          edit, Owners.withDatabase(template).stream().map(renumbering::id).collect(Collectors.toSet()), owner);
+          edit,
+          Owners.withDatabase(template).stream().map(renumbering::id).collect(Collectors.toSet()),
+          owner);
       var _ = edit.requireWithinSizeLimit();
       oidRows.forEach(rows -> rows.rewrite(transaction, edit.snapshot(), renumbering));
       edit.write(transaction, clusterVersion, _ -> false);
       if (hasStatistics()) {
         StatisticsStore.logChange(
-            transaction, statistics.keySet().stream().map(id -> (long) renumbering.id(id)).toList());
+            transaction,
+            statistics.keySet().stream().map(id -> (long) renumbering.id(id)).toList());
         statistics.forEach((id, known) ->
             StatisticsStore.write(transaction, edit.snapshot().table(renumbering.id(id)), known));
       }

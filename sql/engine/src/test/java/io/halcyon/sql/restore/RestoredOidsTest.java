@@ -230,9 +230,7 @@ class RestoredOidsTest {
   @Test
   void tooManyRowsAreRefused() {
     source.run("create table t (v regclass)");
-    source.run(
-        "insert into t select 't' from generate_series(0, %d)"
-            .formatted(OidRows.ROWS_MAX));
+    source.run("insert into t select 't' from generate_series(0, %d)".formatted(OidRows.ROWS_MAX));
 
     assertThatThrownBy(() -> restoreTables("t"))
         .hasMessageContaining("column v of public.t (too many rows");

@@ -47,7 +47,8 @@ public record DatabaseDescriptor(
 
   /// The built-in database, which always exists.
   public static final DatabaseDescriptor FIRST =
-      new DatabaseDescriptor(FIRST_ID, "halcyon", true, OPEN, Map.of(), true, null, null, 0, null, false);
+      new DatabaseDescriptor(
+          FIRST_ID, "halcyon", true, OPEN, Map.of(), true, null, null, 0, null, false);
 
   public DatabaseDescriptor {
     ofEverybody = Set.copyOf(ofEverybody);
@@ -56,7 +57,8 @@ public record DatabaseDescriptor(
 
   /// Returns a new database with default settings.
   public static DatabaseDescriptor of(int id, String name) {
-    return new DatabaseDescriptor(id, name, true, OPEN, Map.of(), false, null, null, 0, null, false);
+    return new DatabaseDescriptor(
+        id, name, true, OPEN, Map.of(), false, null, null, 0, null, false);
   }
 
   /// Returns the error for an unknown database name.
@@ -96,11 +98,33 @@ public record DatabaseDescriptor(
   }
 
   public DatabaseDescriptor markedAsTemplate(boolean marked) {
-    return new DatabaseDescriptor(id, name, allowsConnections, ofEverybody, settings, impliesPublic, comment, collation, tablespace, chosenGroup, marked);
+    return new DatabaseDescriptor(
+        id,
+        name,
+        allowsConnections,
+        ofEverybody,
+        settings,
+        impliesPublic,
+        comment,
+        collation,
+        tablespace,
+        chosenGroup,
+        marked);
   }
 
   public DatabaseDescriptor withId(int other) {
-    return new DatabaseDescriptor(other, name, allowsConnections, ofEverybody, settings, impliesPublic, comment, collation, tablespace, chosenGroup, template);
+    return new DatabaseDescriptor(
+        other,
+        name,
+        allowsConnections,
+        ofEverybody,
+        settings,
+        impliesPublic,
+        comment,
+        collation,
+        tablespace,
+        chosenGroup,
+        template);
   }
 
   public DatabaseDescriptor withPublicPrivileges(Set<Privilege> allowed) {

@@ -48,7 +48,10 @@ class BackupJobFaultsIT {
       cluster.fill("t", 5_000);
       String before = cluster.digest("t");
       String id =
-          JobCluster.sqlAt(owner.router().postgresAddress(), "halcyon", "BACKUP TO vault 'b' WITH (detached, rate = '128KiB')");
+          JobCluster.sqlAt(
+              owner.router().postgresAddress(),
+              "halcyon",
+              "BACKUP TO vault 'b' WITH (detached, rate = '128KiB')");
       cluster.awaitThat(id, "bytes_done > 0");
       cluster.sql("UPDATE t SET v = 'later' WHERE id % 7 = 0");
 
@@ -70,9 +73,12 @@ class BackupJobFaultsIT {
 
       Manifest manifest = manifest("b");
       double exported =
-          cluster.counters("halcyon_router_backup_exported_bytes_total").stream().mapToDouble(Double::doubleValue).sum();
+          cluster.counters("halcyon_router_backup_exported_bytes_total").stream()
+              .mapToDouble(Double::doubleValue)
+              .sum();
       assertThat(exported / manifest.recordBytes()).isGreaterThanOrEqualTo(1).isLessThan(1.2);
-      System.out.println("RATIO " + exported / manifest.recordBytes() + " files " + manifest.files().size());
+      System.out.println(
+          "RATIO " + exported / manifest.recordBytes() + " files " + manifest.files().size());
       cluster.sql("RESTORE TABLE t FROM vault 'b' WITH (new_name = 'copy')");
       assertThat(cluster.digest("copy")).isEqualTo(before);
       assertThat(cluster.protections()).isEmpty();
@@ -84,7 +90,10 @@ class BackupJobFaultsIT {
     try (JobCluster cluster = start(2)) {
       JobCluster.ExtraRouter owner = cluster.addRouter();
       cluster.fill("t", 1_500);
-      cluster.sql("BACKUP TO vault 'full'", "UPDATE t SET v = 'new' WHERE id % 2 = 0", "DELETE FROM t WHERE id % 3 = 0");
+      cluster.sql(
+          "BACKUP TO vault 'full'",
+          "UPDATE t SET v = 'new' WHERE id % 2 = 0",
+          "DELETE FROM t WHERE id % 3 = 0");
       cluster.sql("BACKUP TO vault 'next' WITH (incremental_from = 'full')");
       String id =
           JobCluster.sqlAt(
@@ -96,7 +105,9 @@ class BackupJobFaultsIT {
       Eventually.holds(
           "the load to begin",
           () ->
-              cluster.counters("halcyon_router_restore_read_bytes_total").stream().mapToDouble(Double::doubleValue).sum()
+              cluster.counters("halcyon_router_restore_read_bytes_total").stream()
+                      .mapToDouble(Double::doubleValue)
+                      .sum()
                   > verified + 200_000);
       owner.cut();
       cluster.await(id, "succeeded");
@@ -141,9 +152,11 @@ class BackupJobFaultsIT {
           "CREATE TABLESPACE eu WITH (labels = 'region=eu')",
           "CREATE TABLE t (id text PRIMARY KEY, v text) TABLESPACE eu",
           "INSERT INTO t SELECT 'secret' || g, repeat('x', 1000) FROM generate_series(1, 1500) g");
-      cluster.sql("BACKUP TO vault 'whole'", "RESTORE TABLE t FROM vault 'whole' WITH (new_name = 'copy')");
+      cluster.sql(
+          "BACKUP TO vault 'whole'", "RESTORE TABLE t FROM vault 'whole' WITH (new_name = 'copy')");
       assertThat(cluster.digest("copy")).isEqualTo(cluster.digest("t"));
-      assertThat(cluster.sql("SELECT tablespace FROM pg_tables WHERE tablename = 'copy'")).isEqualTo("eu");
+      assertThat(cluster.sql("SELECT tablespace FROM pg_tables WHERE tablename = 'copy'"))
+          .isEqualTo("eu");
 
       String id = cluster.sql("BACKUP TO vault 'paused' WITH (detached, rate = '64KiB')");
       cluster.awaitThat(id, "bytes_done > 100000");

@@ -121,15 +121,20 @@ class BackupJobsIT {
     succeeds("backup create --to=" + sealed.resolve("first") + own);
     client.delete("chain/deleted");
     client.put("chain/expiring", "2", Duration.ofHours(1));
-    assertThat(succeeds("backup create --destination=sealed --to=second --incremental-from=first --prefix=chain/"))
+    assertThat(
+            succeeds(
+                "backup create --destination=sealed --to=second --incremental-from=first --prefix=chain/"))
         .startsWith("incremental backup of");
     client.put("chain/kept", "3");
-    succeeds("backup create --to=%s --incremental-from=%s%s".formatted(sealed.resolve("third"), sealed.resolve("second"), own));
+    succeeds(
+        "backup create --to=%s --incremental-from=%s%s"
+            .formatted(sealed.resolve("third"), sealed.resolve("second"), own));
     client.put("chain/kept", "later");
     client.delete("chain/expiring");
 
     assertThat(command("restore --destination=sealed --from=third").err()).contains("--overwrite");
-    assertThat(succeeds("restore --destination=sealed --from=. --newest --overwrite")).contains("third");
+    assertThat(succeeds("restore --destination=sealed --from=. --newest --overwrite"))
+        .contains("third");
 
     assertThat(client.get("chain/kept").orElseThrow().text()).isEqualTo("3");
     assertThat(client.get("chain/deleted")).isEmpty();
@@ -148,16 +153,23 @@ class BackupJobsIT {
         "shop",
         "DELETE FROM a WHERE id = 1; INSERT INTO a (v) VALUES ('z'); CREATE TABLE b AS SELECT 7 AS n",
         "ALTER TABLE a SET (placement = colocated)");
-    succeeds("backup create --database=shop --to=%s --incremental-from=%s".formatted(vault.resolve("shop/next"), vault.resolve("shop/full")));
+    succeeds(
+        "backup create --database=shop --to=%s --incremental-from=%s"
+            .formatted(vault.resolve("shop/next"), vault.resolve("shop/full")));
     cluster.sql("DROP DATABASE shop", "RESTORE FROM vault 'shop/next'");
 
     assertThat(Long.parseLong(cluster.job(id, "bytes_done"))).isLessThan(100_000);
-    assertThat(cluster.sqlIn("shop", "SELECT string_agg(v, '' ORDER BY v) || (TABLE b) FROM a")).isEqualTo("yz7");
-    assertThat(cluster.sqlIn("shop", "SET ROLE clerk", "SELECT string_agg(v, '') FROM a")).isEqualTo("z");
-    assertThat(cluster.sqlIn("shop", "INSERT INTO a (v) VALUES ('w') RETURNING id > 3")).isEqualTo("t");
-    assertThatThrownBy(() -> cluster.sql("RESTORE TABLE big FROM vault 'shop/next' WITH (new_name = 'none')"))
+    assertThat(cluster.sqlIn("shop", "SELECT string_agg(v, '' ORDER BY v) || (TABLE b) FROM a"))
+        .isEqualTo("yz7");
+    assertThat(cluster.sqlIn("shop", "SET ROLE clerk", "SELECT string_agg(v, '') FROM a"))
+        .isEqualTo("z");
+    assertThat(cluster.sqlIn("shop", "INSERT INTO a (v) VALUES ('w') RETURNING id > 3"))
+        .isEqualTo("t");
+    assertThatThrownBy(
+            () -> cluster.sql("RESTORE TABLE big FROM vault 'shop/next' WITH (new_name = 'none')"))
         .hasMessageContaining("the backup has only the database shop");
-    assertThatThrownBy(() -> cluster.sql("BACKUP TO vault 'shop/all' WITH (incremental_from = 'shop/next')"))
+    assertThatThrownBy(
+            () -> cluster.sql("BACKUP TO vault 'shop/all' WITH (incremental_from = 'shop/next')"))
         .hasMessageContaining("has fewer keys");
     cluster.sql("DROP DATABASE shop", "DROP ROLE clerk");
   }
@@ -167,7 +179,10 @@ class BackupJobsIT {
     cluster.sql("CREATE ROLE operator IN ROLE pg_start_backup");
     String jobs = cluster.sql("SELECT count(*) FROM halcyon_jobs");
     for (String option : List.of("rotate", "every = '1h'", "schedule = 'daily'")) {
-      Jdbc.failsWith("42501", () -> cluster.sql("SET ROLE operator", "BACKUP TO vault 'x' WITH (%s)".formatted(option)));
+      Jdbc.failsWith(
+          "42501",
+          () ->
+              cluster.sql("SET ROLE operator", "BACKUP TO vault 'x' WITH (%s)".formatted(option)));
     }
     for (String statement :
         List.of(
@@ -182,8 +197,10 @@ class BackupJobsIT {
       Jdbc.failsWith("22023", () -> cluster.sql(statement));
     }
     Jdbc.failsWith("3D000", () -> cluster.sql("BACKUP DATABASE nowhere TO vault 'x'"));
-    assertThat(command("backup create --destination=nowhere --to=x").err()).contains("does not exist");
-    assertThat(command("backup create --detach --to=" + directory.resolve("x")).code()).isEqualTo(2);
+    assertThat(command("backup create --destination=nowhere --to=x").err())
+        .contains("does not exist");
+    assertThat(command("backup create --detach --to=" + directory.resolve("x")).code())
+        .isEqualTo(2);
 
     assertThat(cluster.sql("SELECT count(*) FROM halcyon_jobs")).isEqualTo(jobs);
     cluster.sql("DROP ROLE operator");
@@ -196,8 +213,10 @@ class BackupJobsIT {
     cluster.sql("PAUSE JOB " + id);
 
     assertThat(cluster.protections()).contains("backup job " + id);
-    assertThat(command("backup create --to=" + vault.resolve("canceled")).err()).contains("is not empty");
-    assertThatThrownBy(() -> cluster.sql("BACKUP TO vault 'canceled'")).hasMessageContaining("is not empty");
+    assertThat(command("backup create --to=" + vault.resolve("canceled")).err())
+        .contains("is not empty");
+    assertThatThrownBy(() -> cluster.sql("BACKUP TO vault 'canceled'"))
+        .hasMessageContaining("is not empty");
     assertThat(vault.resolve("canceled/data")).isNotEmptyDirectory();
 
     cluster.sql("CANCEL JOB " + id);
@@ -211,7 +230,11 @@ class BackupJobsIT {
     Path data = vault.resolve("robbed/data");
     Predicate<Path> finished = file -> file.toString().endsWith(".records");
     Files.delete(
-        Eventually.matches("a file", () -> Lists.filter(StrictFiles.list(data), finished), files -> !files.isEmpty()).getFirst());
+        Eventually.matches(
+                "a file",
+                () -> Lists.filter(StrictFiles.list(data), finished),
+                files -> !files.isEmpty())
+            .getFirst());
 
     cluster.await(id, "failed");
     assertThat(cluster.job(id, "error")).endsWith("is missing");
@@ -220,7 +243,9 @@ class BackupJobsIT {
   @Test
   void aCanceledRestoreLeavesNoShadowData() throws Exception {
     cluster.sql("BACKUP TO vault 'source'");
-    String id = cluster.sql("RESTORE TABLE big FROM vault 'source' WITH (new_name = 'never', detached, rate = '192KiB')");
+    String id =
+        cluster.sql(
+            "RESTORE TABLE big FROM vault 'source' WITH (new_name = 'never', detached, rate = '192KiB')");
     cluster.awaitThat(id, "bytes_done > 3000000");
     cluster.sql("CANCEL JOB " + id);
     cluster.await(id, "canceled");
@@ -235,7 +260,9 @@ class BackupJobsIT {
     Path obstacle = Files.createFile(vault.resolve("blocked"));
     Jdbc.failsWith("58030", () -> cluster.sql("BACKUP TO vault 'blocked'"));
     Files.delete(obstacle);
-    String id = cluster.sql("BACKUP TO vault 'blocked/series' WITH (every = '1s', full_every = '1ms', keep = '1ms', prefix = 'none/')");
+    String id =
+        cluster.sql(
+            "BACKUP TO vault 'blocked/series' WITH (every = '1s', full_every = '1ms', keep = '1ms', prefix = 'none/')");
     cluster.awaitThat(id, "high_water IS NOT NULL");
     Eventually.holds("a file in place of the folder", () -> replaceByFile(obstacle));
     cluster.awaitThat(id, "error IS NOT NULL");
@@ -266,7 +293,8 @@ class BackupJobsIT {
 
   @Test
   void theBackupRoleCannotInfluenceASeries() throws Exception {
-    cluster.sql("CREATE ROLE deployer IN ROLE pg_start_backup", "BACKUP TO vault 'nightly' WITH (rotate)");
+    cluster.sql(
+        "CREATE ROLE deployer IN ROLE pg_start_backup", "BACKUP TO vault 'nightly' WITH (rotate)");
     Path rotated = StrictFiles.list(vault.resolve("nightly")).getFirst();
 
     for (String rest :
@@ -280,10 +308,14 @@ class BackupJobsIT {
         .hasMessageContaining("is not empty");
     assertThat(rotated.resolve("KEEP")).doesNotExist();
 
-    cluster.sql("DROP ROLE deployer", "CREATE DATABASE small", "BACKUP DATABASE small TO vault 'nightly/small'");
+    cluster.sql(
+        "DROP ROLE deployer",
+        "CREATE DATABASE small",
+        "BACKUP DATABASE small TO vault 'nightly/small'");
     assertThatThrownBy(() -> cluster.sql("RESTORE FROM vault 'nightly' WITH (newest)"))
         .hasMessageContaining("has only the database small");
-    assertThat(succeeds("backup rotate --destination=vault --in=nightly")).startsWith("incremental");
+    assertThat(succeeds("backup rotate --destination=vault --in=nightly"))
+        .startsWith("incremental");
     cluster.sql("DROP DATABASE small");
   }
 
@@ -292,7 +324,20 @@ class BackupJobsIT {
     try (Stores stores = new Stores()) {
       var other = new BackupDirectory(stores.at(vault.resolve("lost/monday").toString()), null);
       KeyRange all = KeyRange.ALL;
-      other.finish(other.encode(new Manifest(Manifest.FORMAT, "id", "other", "", 1, null, all.start(), all.end(), 1, List.of(), null)));
+      other.finish(
+          other.encode(
+              new Manifest(
+                  Manifest.FORMAT,
+                  "id",
+                  "other",
+                  "",
+                  1,
+                  null,
+                  all.start(),
+                  all.end(),
+                  1,
+                  List.of(),
+                  null)));
     }
 
     assertThat(command("backup rotate --destination=vault --in=lost --every=1d").err())
@@ -301,7 +346,8 @@ class BackupJobsIT {
 
   @Test
   void aContinuousJobIsTheOnlyWriterAndRestoresAnyMoment() throws Exception {
-    cluster.sql("CREATE TABLE log (id int PRIMARY KEY, v int); INSERT INTO log SELECT g, 0 FROM generate_series(1, 50) g");
+    cluster.sql(
+        "CREATE TABLE log (id int PRIMARY KEY, v int); INSERT INTO log SELECT g, 0 FROM generate_series(1, 50) g");
     String start = "backup continuous --destination=vault --in=log --interval=200ms -o json";
     String id = succeeds(start).replaceAll("\\D", "");
     assertThat(succeeds(start)).contains(id);
@@ -316,13 +362,18 @@ class BackupJobsIT {
     String moment = new HlcTimestamp(cluster.now()).toString();
     cluster.sql("DELETE FROM log", "RESUME JOB " + id);
     assertThat(succeeds(start + " --keep=9d")).contains(id);
-    cluster.awaitThat(id, "high_water > '%s' AND statement LIKE '%%9d%%'".formatted(cluster.sql("SELECT now() + '2s'")));
-    cluster.sql("RESTORE TABLE log FROM vault 'log' WITH (new_name = 'old', at = '%s')".formatted(moment));
+    cluster.awaitThat(
+        id,
+        "high_water > '%s' AND statement LIKE '%%9d%%'"
+            .formatted(cluster.sql("SELECT now() + '2s'")));
+    cluster.sql(
+        "RESTORE TABLE log FROM vault 'log' WITH (new_name = 'old', at = '%s')".formatted(moment));
     assertThat(cluster.digest("old")).isEqualTo(then);
 
     cluster.sql("CANCEL JOB " + id, "DROP TABLE log, old");
     cluster.await(id, "canceled");
-    Eventually.holds("no protection", () -> !cluster.protections().contains("backup " + vault.resolve("log")));
+    Eventually.holds(
+        "no protection", () -> !cluster.protections().contains("backup " + vault.resolve("log")));
     assertThat(vault.resolve("log/writers")).isEmptyDirectory();
   }
 }

@@ -94,7 +94,8 @@ final class JobCluster implements AutoCloseable {
       var socket =
           new NioSocketChannel() {
             @Override
-            protected boolean doConnect(SocketAddress remote, SocketAddress local) throws Exception {
+            protected boolean doConnect(SocketAddress remote, SocketAddress local)
+                throws Exception {
               sockets.add(this);
               if (cut) {
                 throw new ConnectException("cut");
@@ -135,7 +136,9 @@ final class JobCluster implements AutoCloseable {
 
   void awaitRouters(int count) {
     Eventually.isEqualTo(
-        "the routers", () -> cluster.admin().clusterWithRouters().getRouters().getRoutersCount(), count);
+        "the routers",
+        () -> cluster.admin().clusterWithRouters().getRouters().getRoutersCount(),
+        count);
   }
 
   EmbeddedCluster embedded() {
@@ -178,11 +181,13 @@ final class JobCluster implements AutoCloseable {
     var _ =
         sql(
             "CREATE TABLE %s (id int PRIMARY KEY, v text)".formatted(table),
-            "INSERT INTO %s SELECT g, repeat(md5(g::text), 30) FROM generate_series(1, %d) g".formatted(table, rows));
+            "INSERT INTO %s SELECT g, repeat(md5(g::text), 30) FROM generate_series(1, %d) g"
+                .formatted(table, rows));
   }
 
   String digest(String table) throws SQLException {
-    return sql("SELECT count(*) || md5(string_agg(t::text, '' ORDER BY id)) FROM %s t".formatted(table));
+    return sql(
+        "SELECT count(*) || md5(string_agg(t::text, '' ORDER BY id)) FROM %s t".formatted(table));
   }
 
   String job(String id, String column) throws SQLException {
@@ -194,7 +199,10 @@ final class JobCluster implements AutoCloseable {
         Eventually.matches(
             "job " + id + " to end",
             Duration.ofMinutes(4),
-            () -> job(id, "CASE WHEN finished IS NOT NULL THEN status || ' ' || coalesce(error, '') END"),
+            () ->
+                job(
+                    id,
+                    "CASE WHEN finished IS NOT NULL THEN status || ' ' || coalesce(error, '') END"),
             ended -> !ended.isEmpty());
     assertThat(found).startsWith(status);
   }
@@ -215,7 +223,8 @@ final class JobCluster implements AutoCloseable {
 
   List<String> protections() {
     return Lists.map(
-        cluster.admin().cluster().getState().getHistory().getProtectionsList(), HistoryProtection::getName);
+        cluster.admin().cluster().getState().getHistory().getProtectionsList(),
+        HistoryProtection::getName);
   }
 
   /// Returns the values that a range of stored keys has now.

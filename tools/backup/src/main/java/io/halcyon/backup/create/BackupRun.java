@@ -19,7 +19,6 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.proto.v1.BeginExportRequest;
 import io.halcyon.proto.v1.BeginExportResponse;
-import io.halcyon.raftstorage.engine.rocks.Database;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -60,7 +59,8 @@ public final class BackupRun {
   /// @param manifest without files and completion time
   private record Plan(Manifest manifest, ExportTask export) {}
 
-  /// @param sealed the manifest's file if it is encrypted, because each encryption gives other bytes
+  /// @param sealed the manifest's file if it is encrypted, because each encryption gives other
+  ///   bytes
   private record End(String time, byte[] sealed) {}
 
   private final Execution<? extends Exports> execution;
@@ -167,7 +167,7 @@ public final class BackupRun {
   }
 
   /// Deletes the backup that an execution has begun. If all its data has been written, it is
-  /// completed instead, because a former owner of the job may be writing its manifest. 
+  /// completed instead, because a former owner of the job may be writing its manifest.
   public static void discard(Execution<?> execution) throws IOException, InterruptedException {
     execution.stopParts();
     Plan plan = execution.recall(PLAN, Plan.class);
@@ -214,7 +214,13 @@ public final class BackupRun {
             : ranges(database, base);
     return new Plan(
         manifest,
-        new ExportTask(execution.locate(target), Randomness.identity(), now.getAtTimestamp(), ranges, leased, fileBytes));
+        new ExportTask(
+            execution.locate(target),
+            Randomness.identity(),
+            now.getAtTimestamp(),
+            ranges,
+            leased,
+            fileBytes));
   }
 
   private Manifest.@Nullable Database database(BeginExportResponse now) {

@@ -76,7 +76,9 @@ public final class BackupClaim {
   /// @throws BackupException if the location has been deleted since the claim was taken
   public void requireHeld() throws IOException {
     if (!isHeld()) {
-      throw new BackupException(store.place() + " was deleted while the backup was being written, or is not shared by its writers");
+      throw new BackupException(
+          store.place()
+              + " was deleted while the backup was being written, or is not shared by its writers");
     }
   }
 

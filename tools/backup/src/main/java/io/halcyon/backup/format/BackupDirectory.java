@@ -208,7 +208,10 @@ public final class BackupDirectory {
         ? bytes
         : JSON.writeValueAsBytes(
             new SealedManifest(
-                Manifest.FORMAT, BackupKey.SCHEME, key.fingerprint(), key.encrypt(bytes, MANIFEST)));
+                Manifest.FORMAT,
+                BackupKey.SCHEME,
+                key.fingerprint(),
+                key.encrypt(bytes, MANIFEST)));
   }
 
   /// Completes the backup by writing its manifest. All record files must have been written. May be

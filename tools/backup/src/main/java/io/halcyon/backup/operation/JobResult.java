@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.halcyon.backup.restore.RestoreRun;
 import io.halcyon.core.hlc.HlcTimestamp;
-import io.halcyon.router.sql.SystemQueries.Result;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -67,7 +67,9 @@ public final class LocalExecution<C> implements Execution<C> {
         parts,
         STEPS,
         part -> finished(work.step(part, cluster, pace)),
-        () -> watcher.at(read.get(), recordsExpected == 0 ? -1 : (double) read.get() / recordsExpected));
+        () ->
+            watcher.at(
+                read.get(), recordsExpected == 0 ? -1 : (double) read.get() / recordsExpected));
   }
 
   private List<? extends Part> finished(Task.Step step) {

@@ -67,7 +67,8 @@ public final class TokenExports {
   /// @param place where the backup is written
   public List<Part.Tokens> confirmedParts(BeginExportResponse plan, byte[] start, String place)
       throws IOException, InterruptedException {
-    forEachPage(plan, request(KeyRange.NONE, plan.getAtTimestamp()).setPlace(place).build(), _ -> {});
+    forEachPage(
+        plan, request(KeyRange.NONE, plan.getAtTimestamp()).setPlace(place).build(), _ -> {});
     return parts(newest(plan), start);
   }
 
@@ -102,7 +103,13 @@ public final class TokenExports {
         boolean shared = !owned.intersection(group).minus(tokens).isEmpty();
         parts.add(
             new Part.Tokens(
-                own.encode(), shard, ring.epoch().value(), shared, resume, resumeTimestamp, ringChanges));
+                own.encode(),
+                shard,
+                ring.epoch().value(),
+                shared,
+                resume,
+                resumeTimestamp,
+                ringChanges));
       }
     }
     return parts;
@@ -203,7 +210,8 @@ public final class TokenExports {
               "rebalancing moves data faster than the backup can read it; retry after halcyon "
                   + "admin rebalance pause"));
     }
-    Ring ring = ring(newest(cluster.begin(BeginExportRequest.newBuilder().setAtTimestamp(at).build())));
+    Ring ring =
+        ring(newest(cluster.begin(BeginExportRequest.newBuilder().setAtTimestamp(at).build())));
     if (ring.epoch().value() <= part.epoch()) {
       LockSupport.parkNanos(RING_PAUSE.toNanos());
       return List.of(part.afterRingChange());

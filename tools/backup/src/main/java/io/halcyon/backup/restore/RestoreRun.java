@@ -11,7 +11,6 @@ import io.halcyon.backup.parts.Execution;
 import io.halcyon.backup.parts.TokenExports;
 import io.halcyon.backup.rpc.Loads;
 import io.halcyon.proto.v1.BeginExportRequest;
-import io.halcyon.raftstorage.engine.rocks.Database;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -133,7 +132,8 @@ public final class RestoreRun {
     for (Chain.Link link : chain.links()) {
       if (execution.locate(link.directory()).matches("(\\.\\.(/|$)|/|s3://).*")) {
         throw new BackupException(
-            "the base backup %s is outside the destination".formatted(link.directory().store().place()));
+            "the base backup %s is outside the destination"
+                .formatted(link.directory().store().place()));
       }
     }
   }
@@ -160,7 +160,9 @@ public final class RestoreRun {
 
   private static void requireRows(
       Manifest.@Nullable Database held, Selection selection, Set<Integer> storageIds) {
-    if (held != null && !selection.isAll() && !Set.copyOf(held.storageIds()).containsAll(storageIds)) {
+    if (held != null
+        && !selection.isAll()
+        && !Set.copyOf(held.storageIds()).containsAll(storageIds)) {
       throw new BackupException("the backup has only the database " + held.name());
     }
   }

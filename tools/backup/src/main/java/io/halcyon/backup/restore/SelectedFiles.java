@@ -29,7 +29,8 @@ public record SelectedFiles(String location, String id, List<Integer> positions)
         IntStream.range(0, files.size())
             .boxed()
             .filter(position -> needed.test(files.get(position)))
-            .sorted(Comparator.comparing(each -> files.get(each).firstKey(), Arrays::compareUnsigned))
+            .sorted(
+                Comparator.comparing(each -> files.get(each).firstKey(), Arrays::compareUnsigned))
             .toList();
     return new SelectedFiles(execution.locate(link.directory()), link.manifest().id(), positions);
   }

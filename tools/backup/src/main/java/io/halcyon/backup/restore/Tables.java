@@ -44,7 +44,6 @@ final class Tables implements AutoCloseable {
   private final List<String> notes;
   private final CountDownLatch ended = new CountDownLatch(1);
   private final Thread keeper;
-  
 
   /// @param catalog the backup's, as records
   /// @param sourceClusterId the cluster that was backed up; empty unless all of it is restored
@@ -120,7 +119,9 @@ final class Tables implements AutoCloseable {
           renew();
         } catch (HalcyonException e) {
           // If the ids have expired, finishing fails.
-          log.atWarn().addKeyValue("problem", e.getMessage()).log("restored tables were not renewed");
+          log.atWarn()
+              .addKeyValue("problem", e.getMessage())
+              .log("restored tables were not renewed");
         }
       }
     } catch (InterruptedException e) {
@@ -131,7 +132,7 @@ final class Tables implements AutoCloseable {
   /// Makes the tables appear; all that was loaded must be there.
   void finish() {
     connection.finishTables(
-            FinishTablesRequest.newBuilder().setTables(saved).putAllNumbers(numbers).build());
+        FinishTablesRequest.newBuilder().setTables(saved).putAllNumbers(numbers).build());
   }
 
   @Override

@@ -15,7 +15,8 @@ final class TargetCheck {
   private TargetCheck() {}
 
   /// @throws BackupException if the range contains keys
-  static void requireNone(Exports cluster, KeyRange range) throws IOException, InterruptedException {
+  static void requireNone(Exports cluster, KeyRange range)
+      throws IOException, InterruptedException {
     if (range.isEmpty()) {
       return;
     }

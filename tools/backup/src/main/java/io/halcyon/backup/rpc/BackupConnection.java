@@ -39,12 +39,11 @@ import org.snakeyaml.engine.v2.api.Load;
 /// Every method blocks and may throw {@link HalcyonException}. Thread-safe.
 public final class BackupConnection implements Loads, BackupRegistry, AutoCloseable {
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(2);
-  
 
   private final EventLoops loops;
   private final List<ManagedChannel> channels;
   private final Duration timeout;
-  
+
   private final AtomicInteger next = new AtomicInteger();
 
   /// @param timeout how long a call is retried before it fails
@@ -64,7 +63,9 @@ public final class BackupConnection implements Loads, BackupRegistry, AutoClosea
     }
     // A router of the previous release has the ring only in the cluster state.
     RingRecord ring =
-        call(AdminGrpc::newBlockingStub, stub -> stub.getCluster(GetClusterRequest.getDefaultInstance()))
+        call(
+                AdminGrpc::newBlockingStub,
+                stub -> stub.getCluster(GetClusterRequest.getDefaultInstance()))
             .getState()
             .getRing();
     return plan.toBuilder().setEpoch(ring.getEpoch()).setRing(ring).build();

@@ -72,9 +72,10 @@ final class DirectoryStore implements Store {
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
               throws IOException {
             if (isMarker(file)) {
- return FileVisitResult.CONTINUE;
- }
- sizes.put(root.relativize(file).toString(),
+              return FileVisitResult.CONTINUE;
+            }
+            sizes.put(
+                root.relativize(file).toString(),
                 attributes.isSymbolicLink() ? StrictFiles.sizeOrZero(file) : attributes.size());
             return FileVisitResult.CONTINUE;
           }
@@ -220,9 +221,9 @@ final class DirectoryStore implements Store {
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
               throws IOException {
             if (!isMarker(file)) {
- Files.delete(file);
- }
- return FileVisitResult.CONTINUE;
+              Files.delete(file);
+            }
+            return FileVisitResult.CONTINUE;
           }
 
           @Override
@@ -232,9 +233,9 @@ final class DirectoryStore implements Store {
               throw failed;
             }
             if (!Lists.any(StrictFiles.list(folder), DirectoryStore::isMarker)) {
- Files.delete(folder);
- }
- return FileVisitResult.CONTINUE;
+              Files.delete(folder);
+            }
+            return FileVisitResult.CONTINUE;
           }
         });
   }

@@ -47,7 +47,7 @@ class ContinuousBackupTest implements ContinuousBackup.Listener {
   private final List<Segment> segments = new ArrayList<>();
   private final List<Manifest> fulls = new CopyOnWriteArrayList<>();
   private final List<String> gaps = new ArrayList<>();
-  private ContinuousBackup.Settings retention = new ContinuousBackup.Settings(DAY,DAY, DAY);
+  private ContinuousBackup.Settings retention = new ContinuousBackup.Settings(DAY, DAY, DAY);
   private @Nullable BackupKey key;
   @TempDir Path directory;
 
@@ -71,12 +71,13 @@ class ContinuousBackupTest implements ContinuousBackup.Listener {
   }
 
   private Execution<Exports> execution(ModelCluster cluster) {
- return new LocalExecution<>(cluster, archive().place(), (_, _) -> {});
- }
+    return new LocalExecution<>(cluster, archive().place(), (_, _) -> {});
+  }
 
   /// Runs a process for some rounds, with 20 writes before each.
   private void run(ModelCluster cluster, int rounds) throws Exception {
-    try (var backup = new ContinuousBackup(execution(cluster), cluster, archive(), retention, this)) {
+    try (var backup =
+        new ContinuousBackup(execution(cluster), cluster, archive(), retention, this)) {
       backup.open();
       for (int round = 0; round < rounds; round++) {
         cluster.write(20);
@@ -113,7 +114,8 @@ class ContinuousBackupTest implements ContinuousBackup.Listener {
     ModelCluster cluster = new ModelCluster(random);
     cluster.ringMoves = true;
     run(cluster, 3);
-    try (var backup = new ContinuousBackup(execution(cluster), cluster, archive(), retention, this)) {
+    try (var backup =
+        new ContinuousBackup(execution(cluster), cluster, archive(), retention, this)) {
       backup.open();
       cluster.write(20);
       Files.writeString(
@@ -133,7 +135,7 @@ class ContinuousBackupTest implements ContinuousBackup.Listener {
   @SeededTest(runs = 1)
   void retentionKeepsExactlyWhatItsMomentsNeed(RandomGenerator random) throws Exception {
     ModelCluster cluster = new ModelCluster(random);
-    retention = new ContinuousBackup.Settings(DAY,Duration.ofSeconds(40), Duration.ofSeconds(50));
+    retention = new ContinuousBackup.Settings(DAY, Duration.ofSeconds(40), Duration.ofSeconds(50));
     run(cluster, 9);
 
     long oldest = cluster.now - 80 * SECOND;
@@ -245,7 +247,8 @@ class ContinuousBackupTest implements ContinuousBackup.Listener {
     Files.createSymbolicLink(manifest, manifest.getFileName());
 
     assertThatThrownBy(() -> run(cluster, 1)).isInstanceOf(IOException.class);
-    assertThatThrownBy(() -> archive().deleteUnfinished(Long.MAX_VALUE)).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> archive().deleteUnfinished(Long.MAX_VALUE))
+        .isInstanceOf(IOException.class);
 
     Files.move(aside, manifest, StandardCopyOption.REPLACE_EXISTING);
     assertRestores(cluster, fulls.getFirst().timestamp(), cluster.now);
@@ -260,7 +263,7 @@ class ContinuousBackupTest implements ContinuousBackup.Listener {
   void aDamagedFullBackupIsNeitherOfferedNorUsedNorTrustedByTheExpiry(RandomGenerator random)
       throws Exception {
     ModelCluster cluster = new ModelCluster(random);
-    retention = new ContinuousBackup.Settings(DAY,Duration.ofSeconds(40), DAY);
+    retention = new ContinuousBackup.Settings(DAY, Duration.ofSeconds(40), DAY);
     run(cluster, 4);
     truncateAFileOf(fulls.getLast());
 

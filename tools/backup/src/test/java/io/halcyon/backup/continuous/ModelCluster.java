@@ -28,7 +28,8 @@ import java.util.stream.LongStream;
 final class ModelCluster implements Exports, BackupRegistry {
   static final long SECOND = HlcTimestamp.packMillis(1_000);
 
-  private static final List<Long> VNODES = LongStream.range(0, 8).mapToObj(each -> each << 61).toList();
+  private static final List<Long> VNODES =
+      LongStream.range(0, 8).mapToObj(each -> each << 61).toList();
 
   /// The empty value is a deletion.
   private final Map<String, NavigableMap<Long, String>> versions = new TreeMap<>();
@@ -72,7 +73,10 @@ final class ModelCluster implements Exports, BackupRegistry {
         .setClusterId(id)
         .setEpoch(epoch)
         .addAllShards(List.of(1, 2, 3))
-.setRing(RingRecord.newBuilder().addAllTokens(VNODES).addAllShards(VNODES.stream().map(this::ownerOf).toList()))
+        .setRing(
+            RingRecord.newBuilder()
+                .addAllTokens(VNODES)
+                .addAllShards(VNODES.stream().map(this::ownerOf).toList()))
         .build();
   }
 
@@ -98,15 +102,16 @@ final class ModelCluster implements Exports, BackupRegistry {
   }
 
   private int ownerOf(long token) {
- return 1 + (int) (((token >>> 61) * (epoch % 2 + 1) + epoch) % 3);
- }
+    return 1 + (int) (((token >>> 61) * (epoch % 2 + 1) + epoch) % 3);
+  }
 
   private void fill(ExportRequest request, RecordWriter records, ExportResponse.Builder page) {
     String start = request.getStart().toStringUtf8();
     long at = request.getAtTimestamp();
     for (var entry : versions.entrySet()) {
       String key = entry.getKey();
-      if (key.compareTo(start) < 0 || ownerOf(StoredKey.token(key.getBytes(UTF_8))) != request.getShard()) {
+      if (key.compareTo(start) < 0
+          || ownerOf(StoredKey.token(key.getBytes(UTF_8))) != request.getShard()) {
         continue;
       }
       if (!request.getAllVersions()) {
@@ -141,6 +146,6 @@ final class ModelCluster implements Exports, BackupRegistry {
 
   @Override
   public void record(RecordBackupRequest backup) {
- recordedOldest = backup.getOldestTimestamp();
+    recordedOldest = backup.getOldestTimestamp();
   }
 }

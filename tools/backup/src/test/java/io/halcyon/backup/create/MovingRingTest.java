@@ -45,14 +45,14 @@ class MovingRingTest {
   private static final int PAGE_RECORDS = 5;
   private static final int FILE_BYTES = 600;
   private static final long AT = 77;
- private static final int VNODES = 16;
+  private static final int VNODES = 16;
 
   /// A fake cluster that redistributes all keys to other shards after a fixed number of pages.
   private static final class Cluster implements Exports {
     private final RandomGenerator random;
     private final int pagesOfRing;
     private final int[] owners = new int[VNODES];
- 
+
     private long epoch;
     private int pages;
 
@@ -70,7 +70,8 @@ class MovingRingTest {
       Arrays.setAll(owners, _ -> random.nextInt(first, end));
     }
 
-    /// Like a node of the previous release, it ignores the request's tokens unless the epoch is even.
+    /// Like a node of the previous release, it ignores the request's tokens unless the epoch is
+    /// even.
     private boolean serves(ExportRequest request, long token) {
       return owners[(int) (token >>> 60)] == request.getShard()
           && (epoch % 2 == 1
@@ -101,9 +102,9 @@ class MovingRingTest {
         return ExportResponse.newBuilder().setRingMoved(true).build();
       }
       if (request.getStart().equals(request.getEnd())) {
- return ExportResponse.getDefaultInstance();
- }
- String from = request.getStart().substring(1).toStringUtf8();
+        return ExportResponse.getDefaultInstance();
+      }
+      String from = request.getStart().substring(1).toStringUtf8();
       ExportResponse.Builder page = ExportResponse.newBuilder();
       RecordWriter records = new RecordWriter(64);
       for (String key : KEYS) {
@@ -131,7 +132,7 @@ class MovingRingTest {
 
   private static Manifest backUp(Exports cluster, BackupDirectory to) throws Exception {
     BackupRun.Request all = new BackupRun.Request(to, 0, null, KeyRange.ALL, "");
- return new BackupRun(new LocalExecution<>(cluster, to, (_, _) -> {}), all, FILE_BYTES).run();
+    return new BackupRun(new LocalExecution<>(cluster, to, (_, _) -> {}), all, FILE_BYTES).run();
   }
 
   @SeededTest(runs = 8)
@@ -174,7 +175,11 @@ class MovingRingTest {
       if (refused.get()) {
         ring.addTokens(PlacementGroups.tokens(1).first(0)).addShards(2);
       }
-      return BeginExportResponse.newBuilder().setAtTimestamp(AT).setEpoch(ring.getShardsCount()).setRing(ring).build();
+      return BeginExportResponse.newBuilder()
+          .setAtTimestamp(AT)
+          .setEpoch(ring.getShardsCount())
+          .setRing(ring)
+          .build();
     }
 
     @Override
@@ -185,7 +190,11 @@ class MovingRingTest {
       }
       RecordWriter records = new RecordWriter(64);
       if (request.getShard() == 2) {
-        records.version(Arrays.copyOf(KeyRange.storage(StoredKey.firstStorageId(1)).start(), 12), 1, 0, new byte[1]);
+        records.version(
+            Arrays.copyOf(KeyRange.storage(StoredKey.firstStorageId(1)).start(), 12),
+            1,
+            0,
+            new byte[1]);
       }
       return ExportResponse.newBuilder()
           .setRecords(ByteString.copyFrom(records.buffer(), 0, records.size()))

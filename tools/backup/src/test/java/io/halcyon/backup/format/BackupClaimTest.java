@@ -68,7 +68,8 @@ class BackupClaimTest {
   void aWriterYieldsToOneThatTakesNoClaim() throws IOException {
     place().store().write("CONTINUOUS", new byte[1]);
 
-    assertThatThrownBy(() -> BackupClaim.take(place(), Randomness.identity())).hasMessageContaining("another backup");
+    assertThatThrownBy(() -> BackupClaim.take(place(), Randomness.identity()))
+        .hasMessageContaining("another backup");
     assertThat(place().store().files()).containsExactly("CONTINUOUS");
   }
 

@@ -98,7 +98,7 @@ class RecordFilePropertyTest {
         new byte[] {3},
         1,
         List.of(file),
- null);
+        null);
   }
 
   private static long read(BackupDirectory directory, DataFile file) throws IOException {

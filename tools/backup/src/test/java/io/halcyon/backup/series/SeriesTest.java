@@ -70,17 +70,20 @@ class SeriesTest {
           new Manifest.Base(
               manifest.id(), target.store().locate(base.store()), manifest.timestamp());
     }
-    target.finish(target.encode(new Manifest(
-            Manifest.FORMAT,
-            id,
-            "cluster",
-            at.toString(),
-            HlcTimestamp.packMillis(at.toEpochMilli()),
-            added,
-            new byte[] {1},
-            new byte[] {3},
-            1,
- List.of(), null)));
+    target.finish(
+        target.encode(
+            new Manifest(
+                Manifest.FORMAT,
+                id,
+                "cluster",
+                at.toString(),
+                HlcTimestamp.packMillis(at.toEpochMilli()),
+                added,
+                new byte[] {1},
+                new byte[] {3},
+                1,
+                List.of(),
+                null)));
   }
 
   private Path file(String name) throws IOException {

@@ -165,8 +165,10 @@ class BucketFaultsTest {
   void aStoreThatIgnoresConditionsStillHasOneWriter() throws IOException {
     var place = new BackupDirectory(stores.at("s3://backups/claimed"), null);
     BackupClaim first = BackupClaim.take(place, Randomness.identity());
-    assertThatThrownBy(() -> BackupClaim.take(place, Randomness.identity())).hasMessageContaining("another backup");
-    assertThatThrownBy(() -> BackupClaim.take(place, Randomness.identity())).hasMessageContaining("another backup");
+    assertThatThrownBy(() -> BackupClaim.take(place, Randomness.identity()))
+        .hasMessageContaining("another backup");
+    assertThatThrownBy(() -> BackupClaim.take(place, Randomness.identity()))
+        .hasMessageContaining("another backup");
     first.requireHeld();
   }
 

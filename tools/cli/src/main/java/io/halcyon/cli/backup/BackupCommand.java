@@ -87,8 +87,8 @@ public final class BackupCommand implements Runnable {
     @Mixin private final BackupOptions options = new BackupOptions();
     @Mixin private final PrefixOption prefix = new PrefixOption();
     @Mixin private final BackupLocationOptions locations = new BackupLocationOptions();
-  @Mixin private final DatabaseOption database = new DatabaseOption();
-  @Mixin private final JobOptions jobs = new JobOptions();
+    @Mixin private final DatabaseOption database = new DatabaseOption();
+    @Mixin private final JobOptions jobs = new JobOptions();
     private final Terminal terminal;
 
     @Option(
@@ -141,8 +141,8 @@ public final class BackupCommand implements Runnable {
                 ? Optional.of(take(connection, progress))
                 : jobs.run(connection, withOptions(job), progress, terminal, options.format())
                     .map(JobResult::backup);
-        backup.ifPresent(each ->
-            Reports.print(each, Reports.row(each), progress, terminal, options.format()));
+        backup.ifPresent(
+            each -> Reports.print(each, Reports.row(each), progress, terminal, options.format()));
         return 0;
       }
     }

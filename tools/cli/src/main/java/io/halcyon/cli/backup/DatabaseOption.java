@@ -22,7 +22,8 @@ final class DatabaseOption {
   /// Returns the database; empty for all.
   String database(PrefixOption prefix) {
     if (database != null && (database.isEmpty() || !prefix.range().isAll())) {
-      throw new ParameterException(spec.commandLine(), "--database needs a name, and excludes --prefix");
+      throw new ParameterException(
+          spec.commandLine(), "--database needs a name, and excludes --prefix");
     }
     return Objects.requireNonNullElse(database, "");
   }

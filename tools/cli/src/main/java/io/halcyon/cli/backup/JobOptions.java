@@ -38,13 +38,16 @@ final class JobOptions {
               + " a path within it. The job goes on if the command is stopped.")
   private @Nullable String destination;
 
-  @Option(names = "--detach", description = "With --destination: print the job's id, and do not wait.")
+  @Option(
+      names = "--detach",
+      description = "With --destination: print the job's id, and do not wait.")
   private boolean detach;
 
   @Option(
       names = "--rate",
       paramLabel = "SIZE",
-      description = "With --destination: the most that each router reads in a second, such as 50MiB.")
+      description =
+          "With --destination: the most that each router reads in a second, such as 50MiB.")
   private @Nullable String rate;
 
   /// Returns the beginning of a job's request; null if the command does the work itself.
@@ -58,7 +61,8 @@ final class JobOptions {
     }
     if (locations.hasKey()) {
       throw new ParameterException(
-          spec.commandLine(), "a destination's encryption key is in the routers' configuration; omit --encrypt-key-file");
+          spec.commandLine(),
+          "a destination's encryption key is in the routers' configuration; omit --encrypt-key-file");
     }
     var request =
         StartBackupJobRequest.newBuilder()
@@ -73,7 +77,11 @@ final class JobOptions {
   ///
   /// @throws BackupException if the job has failed or was canceled
   Optional<JobResult> run(
-      BackupConnection connection, StartBackupJobRequest.Builder request, Progress progress, Terminal terminal, OutputFormat format)
+      BackupConnection connection,
+      StartBackupJobRequest.Builder request,
+      Progress progress,
+      Terminal terminal,
+      OutputFormat format)
       throws IOException {
     if (detach) {
       start(connection, request, terminal, format);
@@ -108,7 +116,10 @@ final class JobOptions {
 
   /// Starts a job, and prints its id.
   static void start(
-      BackupConnection connection, StartBackupJobRequest.Builder request, Terminal terminal, OutputFormat format) {
+      BackupConnection connection,
+      StartBackupJobRequest.Builder request,
+      Terminal terminal,
+      OutputFormat format) {
     int id = connection.startJob(request.build());
     new Printer(terminal, format)
         .single(Row.of("job", id), "job %d is submitted; SHOW JOBS shows its state".formatted(id));

@@ -86,7 +86,9 @@ final class Reports {
                 backup.records(),
                 speed(backup.recordBytes(), took),
                 ByteCount.show(backup.bytes()),
-                backup.deleted().isEmpty() ? "" : "; deleted " + String.join(", ", backup.deleted()));
+                backup.deleted().isEmpty()
+                    ? ""
+                    : "; deleted " + String.join(", ", backup.deleted()));
     new Printer(terminal, format).single(row, text);
   }
 

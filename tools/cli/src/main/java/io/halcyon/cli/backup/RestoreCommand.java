@@ -138,18 +138,21 @@ public final class RestoreCommand implements Callable<Integer> {
       if (job == null) {
         BackupDirectory backup = newest.of(locations.at(from));
         var request =
-            new RestoreRun.Request(backup, options.timestamp(at), prefix.range(), selection, overwrite);
+            new RestoreRun.Request(
+                backup, options.timestamp(at), prefix.range(), selection, overwrite);
         var execution = new LocalExecution<Loads>(connection, backup, progress::at);
         print(new RestoreRun(execution, request).run(), backup.store().place(), progress);
       } else {
         jobs.run(connection, withOptions(job, selection), progress, terminal, options.format())
-            .ifPresent(done -> print(Objects.requireNonNull(done.restore()), done.place(), progress));
+            .ifPresent(
+                done -> print(Objects.requireNonNull(done.restore()), done.place(), progress));
       }
       return 0;
     }
   }
 
-  private StartBackupJobRequest.Builder withOptions(StartBackupJobRequest.Builder job, Selection selection) {
+  private StartBackupJobRequest.Builder withOptions(
+      StartBackupJobRequest.Builder job, Selection selection) {
     prefix.addTo(job);
     options.addTimestamp(at, job);
     if (newName != null) {
@@ -165,26 +168,26 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private void print(RestoreRun.Result result, String place, Progress progress) {
-      Duration took = progress.elapsed();
-      progress.clear();
-      String notes =
-          String.join(
-              "", Lists.map(result.notes(), note -> "\nnote: " + ControlCharacters.oneLine(note)));
-      String moment = new HlcTimestamp(result.timestamp()).toString();
-      new Printer(terminal, options.format())
-          .single(
-              Row.of("timestamp", moment)
-                  .with("written", result.written())
-                  .with("place", place)
-                  .with("notes", result.notes()),
-              String.format(
-                  Locale.ROOT,
-                  "restored what the cluster held at %s (%s): %,d records in %.1f s, from %s%s",
-                  moment,
-                  Timeline.time(result.timestamp()),
-                  result.written(),
-                  took.toMillis() / 1e3,
-                  place,
- notes));
+    Duration took = progress.elapsed();
+    progress.clear();
+    String notes =
+        String.join(
+            "", Lists.map(result.notes(), note -> "\nnote: " + ControlCharacters.oneLine(note)));
+    String moment = new HlcTimestamp(result.timestamp()).toString();
+    new Printer(terminal, options.format())
+        .single(
+            Row.of("timestamp", moment)
+                .with("written", result.written())
+                .with("place", place)
+                .with("notes", result.notes()),
+            String.format(
+                Locale.ROOT,
+                "restored what the cluster held at %s (%s): %,d records in %.1f s, from %s%s",
+                moment,
+                Timeline.time(result.timestamp()),
+                result.written(),
+                took.toMillis() / 1e3,
+                place,
+                notes));
   }
 }

@@ -96,7 +96,11 @@ final class RotateCommand implements Callable<Integer> {
                   .map(JobResult::backup);
       backup.ifPresent(each ->
           Reports.print(
-              each, Reports.row(each).with("deleted", each.deleted().size()), progress, terminal, options.format()));
+              each,
+              Reports.row(each).with("deleted", each.deleted().size()),
+              progress,
+              terminal,
+              options.format()));
       return 0;
     }
   }

@@ -81,7 +81,9 @@ final class TryCommand implements Callable<Integer> {
       try (EmbeddedCluster cluster = Halcyon.cluster(1).shards(1).start()) {
         RestoreRun.Result result;
         try (BackupConnection connection = new BackupConnection(cluster.endpoints(), TIMEOUT)) {
-          result = new RestoreRun(new LocalExecution<Loads>(connection, backup, progress::at), request).run();
+          result =
+              new RestoreRun(new LocalExecution<Loads>(connection, backup, progress::at), request)
+                  .run();
         }
         StoredRows read = StoredRows.read(cluster.client().sql());
         Duration took = progress.elapsed();

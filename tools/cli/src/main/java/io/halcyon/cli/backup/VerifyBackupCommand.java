@@ -91,7 +91,8 @@ final class VerifyBackupCommand implements Callable<Integer> {
 
   private long verify(Chain chain, Progress progress) throws IOException, InterruptedException {
     BackupDirectory newest = chain.links().getLast().directory();
-    VerifyTask.verify(new LocalExecution<>(VerifyTask.NO_CLUSTER, newest, progress::at), chain, _ -> true);
+    VerifyTask.verify(
+        new LocalExecution<>(VerifyTask.NO_CLUSTER, newest, progress::at), chain, _ -> true);
     records += chain.records();
     backups += chain.links().size();
     bytes += chain.recordBytes();

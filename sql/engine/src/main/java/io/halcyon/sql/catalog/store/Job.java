@@ -59,14 +59,26 @@ public record Job(
       InvolvedTables reach,
       Submitter submitter,
       @Nullable TableMove move) {
-    return new Job(id, statement, table, reach, submitter, State.RUNNING, 0, 0, null, 0, move, null);
+    return new Job(
+        id, statement, table, reach, submitter, State.RUNNING, 0, 0, null, 0, move, null);
   }
 
   /// Returns a job that has no owner yet.
   static Job ofSubscription(int id, SubscriptionDescriptor subscription, Submitter submitter) {
     String statement = "SUBSCRIPTION " + QuotedName.of(subscription.name());
     return new Job(
-        id, statement, "", null, submitter, State.RUNNING, 0, 0, null, subscription.id(), null, null);
+        id,
+        statement,
+        "",
+        null,
+        submitter,
+        State.RUNNING,
+        0,
+        0,
+        null,
+        subscription.id(),
+        null,
+        null);
   }
 
   /// Returns a job that has no owner yet.
@@ -281,6 +293,17 @@ public record Job(
   private Job with(
       State newState, long newOwner, int takeovers, @Nullable End how, @Nullable JobTask newTask) {
     return new Job(
-        id, statement, table, reach, asker, newState, newOwner, takeovers, how, subscription, move, newTask);
+        id,
+        statement,
+        table,
+        reach,
+        asker,
+        newState,
+        newOwner,
+        takeovers,
+        how,
+        subscription,
+        move,
+        newTask);
   }
 }

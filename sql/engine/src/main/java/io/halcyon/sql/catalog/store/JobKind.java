@@ -50,6 +50,7 @@ public record JobKind<S>(
 
   /// See {@link JobTask} for the parameters.
   public JobTask task(S value, String target, int role) {
-    return new JobTask(name, JobTask.json(value), target, role, lifetime, retention.toSeconds(), null);
+    return new JobTask(
+        name, JobTask.json(value), target, role, lifetime, retention.toSeconds(), null);
   }
 }

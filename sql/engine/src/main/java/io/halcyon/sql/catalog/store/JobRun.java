@@ -98,6 +98,8 @@ public record JobRun(
   }
 
   public JobRun withProgress(JobProgress now) {
-    return now.equals(progress) ? this : new JobRun(until, positions, checkpoint, 0, null, drawn, now);
+    return now.equals(progress)
+        ? this
+        : new JobRun(until, positions, checkpoint, 0, null, drawn, now);
   }
 }

@@ -88,12 +88,13 @@ public final class JobStore {
   /// Returns the jobs of a kind that have not ended, the oldest first.
   public static List<JobReport> unfinished(StorageReads transaction, JobKind<?> kind) {
     List<JobReport> found = new ArrayList<>();
-    runs(transaction).forEach((id, run) -> {
-      Job job = job(transaction, id);
-      if (job != null && job.end() == null && kind.includes(job)) {
-        found.add(new JobReport(job, run));
-      }
-    });
+    runs(transaction)
+        .forEach((id, run) -> {
+          Job job = job(transaction, id);
+          if (job != null && job.end() == null && kind.includes(job)) {
+            found.add(new JobReport(job, run));
+          }
+        });
     return found;
   }
 
@@ -141,13 +142,19 @@ public final class JobStore {
       long rows,
       List<DrawnValue> drawn,
       @Nullable SqlError problem) {
-    putEnded(transaction, job, new Job.End(transaction.readTimestamp(), rows, stored(problem), drawn, null));
+    putEnded(
+        transaction,
+        job,
+        new Job.End(transaction.readTimestamp(), rows, stored(problem), drawn, null));
   }
 
   /// Like the other `end`, for a job with a task.
   public static void end(
       ReadsAndWrites transaction, Job job, JobProgress last, @Nullable SqlError problem) {
-    putEnded(transaction, job, new Job.End(transaction.readTimestamp(), last.rows(), stored(problem), List.of(), last));
+    putEnded(
+        transaction,
+        job,
+        new Job.End(transaction.readTimestamp(), last.rows(), stored(problem), List.of(), last));
   }
 
   private static Job.@Nullable StoredError stored(@Nullable SqlError problem) {
@@ -171,7 +178,10 @@ public final class JobStore {
     Job.StoredError problem = end == null ? null : end.problem();
     if (end != null && problem != null && !problem.message().equals(ERASED)) {
       Job.StoredError erased = stored(new SqlError(problem.sqlState(), ERASED));
-      putEnded(transaction, job, new Job.End(end.timestamp(), end.rows(), erased, end.drawn(), end.progress()));
+      putEnded(
+          transaction,
+          job,
+          new Job.End(end.timestamp(), end.rows(), erased, end.drawn(), end.progress()));
     }
   }
 

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param specification JSON of the kind's specification record
 /// @param target what the job works on, such as a destination and a path; only shown and compared
-/// @param role the id of the submitter's role, which a later role of that name does not have; 0 if it has no role
+/// @param role the id of the submitter's role, which a later role of that name does not have; 0 if
+///   it has no role
 /// @param retentionSeconds how long the job's record is kept after its end
 /// @param stopping the error with which the job ends once it has cleaned up; null until it is
 ///   canceled or fails

@@ -19,7 +19,6 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.LockingAccess;
 import io.halcyon.sql.storage.PrefixScan;
-import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.StorageWrites;
 import io.halcyon.sql.text.TextFormats;
@@ -118,7 +117,8 @@ public final class StatisticsStore {
       List<byte[]> values = transaction.peek(keys).stream().flatMap(Stream::ofNullable).toList();
       for (Map.Entry<Long, Loaded> each : parseAll(values::forEach).entrySet()) {
         Loaded loaded = each.getValue();
-        TableStatistics complete = loaded.valuesAt() == 0 ? loaded.statistics() : loadPinned(transaction, loaded);
+        TableStatistics complete =
+            loaded.valuesAt() == 0 ? loaded.statistics() : loadPinned(transaction, loaded);
         bytes += complete.columns().values().stream().mapToLong(StatisticsStore::sizeOf).sum();
         if (bytes < bytesMax) {
           all.put(each.getKey().intValue(), complete);
@@ -166,24 +166,24 @@ public final class StatisticsStore {
   }
 
   private static Map<Long, Loaded> load(StorageReads transaction, byte[] prefix) {
-    return parseAll(each -> PrefixScan.forEach(transaction, prefix, (_, value) -> each.accept(value)));
+    return parseAll(
+        each -> PrefixScan.forEach(transaction, prefix, (_, value) -> each.accept(value)));
   }
 
   /// @param values passes each stored value to a consumer
   private static Map<Long, Loaded> parseAll(Consumer<Consumer<byte[]>> values) {
     Map<Long, StatisticsRow> tables = new HashMap<>();
     Map<Long, Map<Integer, ColumnStatistics>> columns = new HashMap<>();
-    values.accept(
-        value -> {
-          StatisticsRow stored = parse(value);
-          if (stored.column() == OF_TABLE) {
-            tables.put((long) stored.table(), stored);
-          } else {
-            columns
-                .computeIfAbsent((long) stored.table(), _ -> new HashMap<>())
-                .put(stored.column(), column(stored));
-          }
-        });
+    values.accept(value -> {
+      StatisticsRow stored = parse(value);
+      if (stored.column() == OF_TABLE) {
+        tables.put((long) stored.table(), stored);
+      } else {
+        columns
+            .computeIfAbsent((long) stored.table(), _ -> new HashMap<>())
+            .put(stored.column(), column(stored));
+      }
+    });
     Map<Long, Loaded> all = new HashMap<>();
     tables.forEach((id, table) ->
         all.put(
@@ -226,12 +226,12 @@ public final class StatisticsStore {
       statistics
           .columns()
           .forEach((id, column) ->
-              transaction.put(pinnedKey(valuesAt, id), format(stored(table.id(), id, rows, column))));
+              transaction.put(
+                  pinnedKey(valuesAt, id), format(stored(table.id(), id, rows, column))));
     }
   }
 
-  private static StatisticsRow stored(
-      int table, int id, long rows, ColumnStatistics column) {
+  private static StatisticsRow stored(int table, int id, long rows, ColumnStatistics column) {
     return new StatisticsRow(
         table,
         id,

@@ -100,8 +100,8 @@ public final class StorageIdAllocator {
     return storage.transact(transaction -> allocateShadows(transaction, location, count));
   }
 
-  /// Allocates a shadow id to replace each of some storage ids. The transaction must commit
-  /// before they are used.
+  /// Allocates a shadow id to replace each of some storage ids. The transaction must commit before
+  /// they are used.
   ///
   /// @param locations those of the shadow ids, by the ids that they replace
   /// @return the shadow ids by the ids that they replace, whose order they keep within a location
@@ -113,12 +113,13 @@ public final class StorageIdAllocator {
             Comparator.comparingInt(StorageLocation::group)
                 .thenComparingInt(StorageLocation::colocationGroup));
     new TreeMap<>(locations)
-        .forEach((id, location) -> byLocation.computeIfAbsent(location, _ -> new ArrayList<>()).add(id));
+        .forEach(
+            (id, location) -> byLocation.computeIfAbsent(location, _ -> new ArrayList<>()).add(id));
     NavigableMap<Integer, Integer> shadows = new TreeMap<>();
-        byLocation.forEach((location, ids) -> {
-          Iterator<Integer> allocated = allocateShadows(transaction, location, ids.size()).iterator();
-          ids.forEach(id -> shadows.put(id, allocated.next()));
-        });
+    byLocation.forEach((location, ids) -> {
+      Iterator<Integer> allocated = allocateShadows(transaction, location, ids.size()).iterator();
+      ids.forEach(id -> shadows.put(id, allocated.next()));
+    });
     return shadows;
   }
 
@@ -357,7 +358,8 @@ public final class StorageIdAllocator {
     shadows.stream()
         .map(shadow -> new UnreferencedStorage(shadow, 0, true, 0))
         .gather(Gatherers.windowFixed(PAGE))
-        .forEach(some -> storage.update(transaction -> some.forEach(each -> abandon(transaction, each))));
+        .forEach(some ->
+            storage.update(transaction -> some.forEach(each -> abandon(transaction, each))));
   }
 
   static void markAbandoned(StorageWrites transaction, int shadow) {

@@ -24,7 +24,6 @@ import io.halcyon.sql.ddl.type.CollationDdlExecutor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.type.Collation;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -36,8 +35,8 @@ public record DatabaseDdlExecutor(CatalogEditor editor) {
 
   private static final double PAUSE_SECONDS = 0.1;
 
-  /// Creates an empty database. If it has a {@linkplain Templates template}, the caller must discard
-  /// the transaction, and start the job that copies it.
+  /// Creates an empty database. If it has a {@linkplain Templates template}, the caller must
+  /// discard the transaction, and start the job that copies it.
   ///
   /// @param autocommit whether the statement runs outside an explicit transaction
   public String create(ObjectStatement.CreateDatabase create, boolean autocommit) {

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 record DatabaseOptions(CatalogEditor editor, List<Option> options) {
   private static final Set<String> CHANGEABLE =
       Set.of("allow_connections", "connection_limit", "is_template", "tablespace");
-  private static final Set<String> COLLATING = Set.of("locale", "lc_collate", "locale_provider", "icu_locale");
+  private static final Set<String> COLLATING =
+      Set.of("locale", "lc_collate", "locale_provider", "icu_locale");
 
   /// Returns the owner of a new database.
   RoleSpec owner(Position at) {
@@ -45,7 +46,8 @@ record DatabaseOptions(CatalogEditor editor, List<Option> options) {
   /// Returns a new database with these options applied.
   ///
   /// @param template null if it starts empty
-  DatabaseDescriptor applyToNew(DatabaseDescriptor database, @Nullable DatabaseDescriptor template) {
+  DatabaseDescriptor applyToNew(
+      DatabaseDescriptor database, @Nullable DatabaseDescriptor template) {
     List<Option> stated = Lists.filter(options, each -> !isDefault(each));
     if (template == null) {
       return apply(database, true).collated(CollationOptions.ofDatabase(stated));
@@ -57,7 +59,8 @@ record DatabaseOptions(CatalogEditor editor, List<Option> options) {
       throw new SqlError(
               SqlState.INVALID_PARAMETER_VALUE,
               "new collation is incompatible with the collation of the template database")
-          .withHint("Use the same collation as in the template database, or use template0 as template.");
+          .withHint(
+              "Use the same collation as in the template database, or use template0 as template.");
     }
     return created.collated(template.collation());
   }

@@ -30,7 +30,9 @@ public final class Templates {
     return switch (name) {
       case EMPTY -> null;
       case DEFAULT ->
-          found != null && found.template() && PrivilegeChecker.ofOwner(catalog, found.id()).isSuperuser()
+          found != null
+                  && found.template()
+                  && PrivilegeChecker.ofOwner(catalog, found.id()).isSuperuser()
               ? found
               : null;
       default -> {

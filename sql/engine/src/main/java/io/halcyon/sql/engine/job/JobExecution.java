@@ -52,7 +52,8 @@ final class JobExecution<S> {
   /// Returns when the job has ended or must be taken over.
   void run() {
     try (lease) {
-      String obstacle = lease.job().stopping() == null ? runner.obstacle(working.specification()) : null;
+      String obstacle =
+          lease.job().stopping() == null ? runner.obstacle(working.specification()) : null;
       if (obstacle != null) {
         working.reportTrouble(obstacle);
         // Nothing was written under this lease.

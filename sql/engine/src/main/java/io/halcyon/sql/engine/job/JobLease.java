@@ -80,12 +80,13 @@ public final class JobLease implements AutoCloseable {
         storage.transact(transaction -> {
           Job job =
               Job.ofSchemaChange(
-                  JobStore.allocateId(transaction),
-                  statement,
-                  subject.name(),
-                  new Job.InvolvedTables(subject.id(), read),
-                  submitter,
-                  null).takenOverBy(Randomness.identity());
+                      JobStore.allocateId(transaction),
+                      statement,
+                      subject.name(),
+                      new Job.InvolvedTables(subject.id(), read),
+                      submitter,
+                      null)
+                  .takenOverBy(Randomness.identity());
           JobStore.put(transaction, job);
           return new LeasedJob(job, leased(transaction, job, JobRun.FIRST, length));
         });
@@ -109,12 +110,13 @@ public final class JobLease implements AutoCloseable {
           }
           Job job =
               Job.ofSchemaChange(
-                  JobStore.allocateId(transaction),
-                  statement,
-                  table.name(),
-                  new Job.InvolvedTables(table.id(), Set.of(table.id())),
-                  submitter,
-                  move).takenOverBy(Randomness.identity());
+                      JobStore.allocateId(transaction),
+                      statement,
+                      table.name(),
+                      new Job.InvolvedTables(table.id(), Set.of(table.id())),
+                      submitter,
+                      move)
+                  .takenOverBy(Randomness.identity());
           JobStore.put(transaction, job);
           PendingMoves.put(transaction, new PendingMoves.Entry(table.id(), move, job.id(), ""));
           return Optional.of(new LeasedJob(job, leased(transaction, job, JobRun.FIRST, length)));
@@ -146,7 +148,8 @@ public final class JobLease implements AutoCloseable {
       }
       SqlError fatal = errorOfTakeover(job, run);
       if (fatal == null || job.task() != null) {
-        Job taken = (fatal == null ? job : job.stoppingWith(fatal)).takenOverBy(Randomness.identity());
+        Job taken =
+            (fatal == null ? job : job.stoppingWith(fatal)).takenOverBy(Randomness.identity());
         JobStore.put(transaction, taken);
         return Optional.of(
             new LeasedJob(taken, leased(transaction, taken, run.afterTakeover(), length)));
@@ -171,7 +174,8 @@ public final class JobLease implements AutoCloseable {
                       "%s job %d was interrupted repeatedly without making progress"
                           .formatted(job.kind(), job.id()))
                   .withDetail(run.trouble())
-                  .withHint("No changes were applied. Run halcyon doctor, then retry the statement.");
+                  .withHint(
+                      "No changes were applied. Run halcyon doctor, then retry the statement.");
     };
   }
 

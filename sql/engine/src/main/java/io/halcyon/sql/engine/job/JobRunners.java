@@ -116,7 +116,10 @@ public final class JobRunners implements AutoCloseable {
     Consumer<JobLease> runner = Objects.requireNonNull(byKind.get(job.kind()));
     log.atDebug().addKeyValue("job", job.id()).addKeyValue("kind", job.kind()).log("job begun");
     if (job.resumed() > 0) {
-      log.atInfo().addKeyValue("job", job.id()).addKeyValue("kind", job.kind()).log("job taken over");
+      log.atInfo()
+          .addKeyValue("job", job.id())
+          .addKeyValue("kind", job.kind())
+          .log("job taken over");
     }
     Thread thread =
         Thread.ofVirtual()

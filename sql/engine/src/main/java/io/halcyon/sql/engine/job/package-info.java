@@ -1,5 +1,5 @@
-/// Jobs of any kind: their leases, and the runners that do their work. Knows no
-/// kind's work and no client session. Start with `JobRunner`.
+/// Jobs of any kind: their leases, and the runners that do their work. Knows no kind's work and no
+/// client session. Start with `JobRunner`.
 @NullMarked
 package io.halcyon.sql.engine.job;
 

@@ -121,7 +121,9 @@ public final class SqlErasure {
   /// Deletes or replaces derived data in ordinary transactions, and records the dropped tables and
   /// indexes.
   public void deleteCopies(long requestedAt) {
-    for (List<Integer> left = unfinishedDatabases(); !left.isEmpty(); left = unfinishedDatabases()) {
+    for (List<Integer> left = unfinishedDatabases();
+        !left.isEmpty();
+        left = unfinishedDatabases()) {
       stripDroppedValues();
       rebuildDerivedTables();
       replaceAllStatistics(requestedAt);
@@ -147,7 +149,9 @@ public final class SqlErasure {
   /// unfinished database. One that is running starts over, and abandons its shadow storage.
   private void outdateDatabaseCopies() {
     change(transaction -> ErasureFloor.DATABASE_COPIES.raise(transaction, catalogs.now()));
-    if (!retry.call(() -> storage.readSnapshot(now -> JobStore.unfinished(now, DatabaseCopy.KIND))).isEmpty()) {
+    if (!retry
+        .call(() -> storage.readSnapshot(now -> JobStore.unfinished(now, DatabaseCopy.KIND)))
+        .isEmpty()) {
       shadowIds.addAll(retry.call(this::currentShadowIds));
     }
   }
@@ -245,7 +249,9 @@ public final class SqlErasure {
     CatalogSnapshot catalog = retry.call(catalogs::current);
     for (List<Descriptor> left = List.copyOf(catalog.all()); !left.isEmpty(); ) {
       for (Descriptor each : left) {
-        if (each instanceof TableDescriptor table && !table.partitioned() && !isFinished(table, catalog)) {
+        if (each instanceof TableDescriptor table
+            && !table.partitioned()
+            && !isFinished(table, catalog)) {
           stripDroppedValues(new DroppedFields(table, catalog));
         }
       }

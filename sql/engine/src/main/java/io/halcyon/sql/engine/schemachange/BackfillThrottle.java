@@ -3,8 +3,8 @@ package io.halcyon.sql.engine.schemachange;
 import io.halcyon.sql.context.SessionSettings;
 import java.time.Duration;
 
-/// Paces an {@link OnlineBackfill} or a database copy: limits the rows and the time of each run, and chooses the pause
-/// after it. Immutable.
+/// Paces an {@link OnlineBackfill} or a database copy: limits the rows and the time of each run,
+/// and chooses the pause after it. Immutable.
 ///
 /// @param rowsPerSecond 0 for no limit
 /// @param setbacks how often the job was taken over since it last finished a run

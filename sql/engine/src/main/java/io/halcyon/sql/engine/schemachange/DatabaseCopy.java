@@ -34,7 +34,8 @@ public record DatabaseCopy(int template, DatabaseDescriptor created, int owner, 
     DatabaseDdlExecutor.requireNameUnused(catalog, created.name());
     if (!submitter.isMemberOf(newOwner)) {
       throw new SqlError(
-          SqlState.INSUFFICIENT_PRIVILEGE, "must be member of role \"%s\"".formatted(newOwner.name()));
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "must be member of role \"%s\"".formatted(newOwner.name()));
     }
     if (catalog.find(template) != null) {
       Templates.requireCopyable(catalog.in(template), submitter, created);

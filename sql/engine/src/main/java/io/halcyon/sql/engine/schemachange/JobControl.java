@@ -104,17 +104,19 @@ public final class JobControl {
   /// @throws SqlError if the job has not succeeded; 57P01 or 40003 if it still may
   public JobProgress await(int id, BooleanSupplier cancelled) {
     Job.End end =
-        poll(id, () -> {
-          if (cancelled.getAsBoolean()) {
-            cancelForSubmitter(id);
-          }
-          Job job = storage.readSnapshot(transaction -> required(transaction, id));
-          Job.StoredError stopping = job.stopping();
-          if (stopping != null && isCleanupDelayed(id)) {
-            throw stopping.error();
-          }
-          return job.end();
-        });
+        poll(
+            id,
+            () -> {
+              if (cancelled.getAsBoolean()) {
+                cancelForSubmitter(id);
+              }
+              Job job = storage.readSnapshot(transaction -> required(transaction, id));
+              Job.StoredError stopping = job.stopping();
+              if (stopping != null && isCleanupDelayed(id)) {
+                throw stopping.error();
+              }
+              return job.end();
+            });
     Job.StoredError problem = end.problem();
     if (problem != null) {
       throw problem.error();
@@ -134,7 +136,8 @@ public final class JobControl {
   public <R> R poll(int id, Supplier<@Nullable R> attempt) {
     for (int failed = 0; ; pause(id)) {
       if (runners.isClosed()) {
-        throw JobErrors.continuesInBackground(id, SqlState.ADMIN_SHUTDOWN, "the router is shutting down");
+        throw JobErrors.continuesInBackground(
+            id, SqlState.ADMIN_SHUTDOWN, "the router is shutting down");
       }
       try {
         R polled = attempt.get();
@@ -169,7 +172,9 @@ public final class JobControl {
   public @Nullable JobReport report(int id) {
     return storage.<@Nullable JobReport>readSnapshot(snapshot -> {
       Job job = JobStore.job(snapshot, id);
-      return job == null ? null : new JobReport(job, job.end() == null ? JobStore.run(snapshot, id) : null);
+      return job == null
+          ? null
+          : new JobReport(job, job.end() == null ? JobStore.run(snapshot, id) : null);
     });
   }
 
@@ -198,32 +203,34 @@ public final class JobControl {
   ///
   /// @throws SqlError 42704 if no such job is visible to the user, 55000 if the job has ended
   public void control(MaintenanceStatement.ControlJob control, PrivilegeChecker user, String name) {
-    var _ = transact(transaction -> {
-      Job job = required(transaction, control.job());
-      if (!isVisibleTo(job, user, name)) {
-        throw noJob(control.job());
-      }
-      if (job.end() != null) {
-        throw new SqlError(
-            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-            "job %d has ended already".formatted(job.id()));
-      }
-      if (job.subscription() != 0) {
-        throw new SqlError(
-                SqlState.WRONG_OBJECT_TYPE, "job %d belongs to a subscription".formatted(job.id()))
-            .withHint("Use ALTER SUBSCRIPTION ... DISABLE or ENABLE.");
-      }
-      if (control.command() != MaintenanceStatement.ControlJob.Command.CANCEL) {
-        requirePausable(job);
-      }
-      switch (control.command()) {
-        case PAUSE -> JobStore.put(transaction, job.withState(Job.State.PAUSED));
-        case RESUME -> JobStore.put(transaction, job.withState(Job.State.RUNNING));
-        case CANCEL ->
-            cancel(transaction, job, "job %d was canceled by %s".formatted(job.id(), name));
-      }
-      return job;
-    });
+    var _ =
+        transact(transaction -> {
+          Job job = required(transaction, control.job());
+          if (!isVisibleTo(job, user, name)) {
+            throw noJob(control.job());
+          }
+          if (job.end() != null) {
+            throw new SqlError(
+                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                "job %d has ended already".formatted(job.id()));
+          }
+          if (job.subscription() != 0) {
+            throw new SqlError(
+                    SqlState.WRONG_OBJECT_TYPE,
+                    "job %d belongs to a subscription".formatted(job.id()))
+                .withHint("Use ALTER SUBSCRIPTION ... DISABLE or ENABLE.");
+          }
+          if (control.command() != MaintenanceStatement.ControlJob.Command.CANCEL) {
+            requirePausable(job);
+          }
+          switch (control.command()) {
+            case PAUSE -> JobStore.put(transaction, job.withState(Job.State.PAUSED));
+            case RESUME -> JobStore.put(transaction, job.withState(Job.State.RUNNING));
+            case CANCEL ->
+                cancel(transaction, job, "job %d was canceled by %s".formatted(job.id(), name));
+          }
+          return job;
+        });
     runners.onChanged(control.job());
   }
 

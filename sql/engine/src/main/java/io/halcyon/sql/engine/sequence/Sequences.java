@@ -305,7 +305,10 @@ public final class Sequences {
   ///
   /// @param targets returns the new storage id for the storage id of a position
   public void copyPositions(
-      List<SequenceDescriptor> sequences, StorageReads snapshot, IntUnaryOperator targets, KeyLoad load) {
+      List<SequenceDescriptor> sequences,
+      StorageReads snapshot,
+      IntUnaryOperator targets,
+      KeyLoad load) {
     if (sequences.isEmpty()) {
       return;
     }

@@ -18,7 +18,10 @@ import io.halcyon.sql.printer.Printer;
 /// transaction, and a job creates the database. Owned by the session's thread.
 record DatabaseCreation(DdlRunner ddl, JobControl jobs) {
   /// Returns the command tag.
-  String run(ObjectStatement.CreateDatabase create, EngineTransaction transaction, SessionContext context) {
+  String run(
+      ObjectStatement.CreateDatabase create,
+      EngineTransaction transaction,
+      SessionContext context) {
     String tag = ddl.run(create, transaction, context);
     CatalogSnapshot after = transaction.snapshot();
     DatabaseDescriptor created = after.requireDatabase(create.name());
@@ -31,12 +34,17 @@ record DatabaseCreation(DdlRunner ddl, JobControl jobs) {
     DdlErrors.requireAutocommit("CREATE DATABASE", current.options().isAutocommit());
     RoleDescriptor role = PrivilegeChecker.of(after, context).role();
     var copy =
-        new DatabaseCopy(template.id(), created, after.owner(created.id()).id(), role == null ? 0 : role.id());
+        new DatabaseCopy(
+            template.id(), created, after.owner(created.id()).id(), role == null ? 0 : role.id());
     var _ = copy.authorizeIn(transaction.edit().base().whole());
     var submitter = Job.Submitter.of(context, ddl.database());
     // The job has transactions of its own.
     current.discard();
-    int id = jobs.submit(Printer.print(create), submitter, DatabaseCopy.KIND.task(copy, create.name(), copy.user()));
+    int id =
+        jobs.submit(
+            Printer.print(create),
+            submitter,
+            DatabaseCopy.KIND.task(copy, create.name(), copy.user()));
     var _ = jobs.await(id, current::isCancelled);
     return tag;
   }

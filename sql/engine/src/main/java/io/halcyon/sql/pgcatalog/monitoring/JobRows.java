@@ -44,13 +44,21 @@ final class JobRows {
             "name name,kind text,encrypted bool",
             JobRows::destinations),
         SystemTable.custom(
-            9_061, "halcyon_destination_privileges", "grantee name,destination name", JobRows::privileges));
+            9_061,
+            "halcyon_destination_privileges",
+            "grantee name,destination name",
+            JobRows::privileges));
   }
 
-  private static void destinations(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+  private static void destinations(
+      CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     if (session.services().inspection() instanceof JobListing listing) {
       for (JobListing.Destination each : listing.destinations()) {
-        var _ = rows.next().set("name", each.name()).set("kind", each.kind()).set("encrypted", each.encrypted());
+        var _ =
+            rows.next()
+                .set("name", each.name())
+                .set("kind", each.kind())
+                .set("encrypted", each.encrypted());
       }
     }
   }
@@ -104,7 +112,11 @@ final class JobRows {
     } else if (run != null) {
       var _ =
           rows.set("rows_done", run.rows())
-              .set("fraction_completed", job.task() != null || job.subscription() != 0 ? progress.fraction() : fraction(run))
+              .set(
+                  "fraction_completed",
+                  job.task() != null || job.subscription() != 0
+                      ? progress.fraction()
+                      : fraction(run))
               .set("error", trouble(job, run));
     }
   }

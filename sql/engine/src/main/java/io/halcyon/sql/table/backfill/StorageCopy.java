@@ -4,7 +4,6 @@ import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.encoding.OutOfLineValues;
 import io.halcyon.sql.memory.ProcessMemory;
@@ -37,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 public final class StorageCopy implements ShadowBuilder {
   private static final int PAGE_KEYS = 5_000;
   private static final int KEYS_PER_TRANSACTION = 500;
-  private static final Comparator<KeyRange> BY_START = Comparator.comparing(KeyRange::start, Arrays::compareUnsigned);
+  private static final Comparator<KeyRange> BY_START =
+      Comparator.comparing(KeyRange::start, Arrays::compareUnsigned);
 
   /// The most ranges in one read. Those after a long one are read in vain.
   private static final int RANGES_PER_PAGE = 256;
@@ -77,13 +77,14 @@ public final class StorageCopy implements ShadowBuilder {
       LongSupplier notAfter,
       Runnable heartbeat) {
     this.storage = storage;
-    this.ranges = tables.stream().flatMap(table -> rangesOf(table).stream()).sorted(BY_START).toList();
+    this.ranges =
+        tables.stream().flatMap(table -> rangesOf(table).stream()).sorted(BY_START).toList();
     this.targets = targets;
     this.load = load;
     this.sorter = new EntrySorter(memory);
-    List<Integer> shadowIds = ranges.stream().map(range -> targetOf(range.start())).distinct().toList();
-    this.writes =
-        new ShadowWrites(storage, shadowIds, KEYS_PER_TRANSACTION, notAfter, heartbeat);
+    List<Integer> shadowIds =
+        ranges.stream().map(range -> targetOf(range.start())).distinct().toList();
+    this.writes = new ShadowWrites(storage, shadowIds, KEYS_PER_TRANSACTION, notAfter, heartbeat);
   }
 
   /// Returns the ranges of a table's rows, index entries and out-of-line values, in key order.
@@ -145,7 +146,8 @@ public final class StorageCopy implements ShadowBuilder {
     }
     boolean inLongRange = false;
     while (!left.isEmpty()) {
-      List<RangePart> parts = inLongRange ? readFirst(snapshot, left, limit) : readSeveral(snapshot, left, limit);
+      List<RangePart> parts =
+          inLongRange ? readFirst(snapshot, left, limit) : readSeveral(snapshot, left, limit);
       int keys = 0;
       for (RangePart part : parts) {
         left.removeFirst();
@@ -180,16 +182,21 @@ public final class StorageCopy implements ShadowBuilder {
     return bytesRead;
   }
 
-  private static List<RangePart> readSeveral(StorageReads snapshot, Deque<KeyRange> left, int limit) {
+  private static List<RangePart> readSeveral(
+      StorageReads snapshot, Deque<KeyRange> left, int limit) {
     List<KeyRange> next = left.stream().limit(RANGES_PER_PAGE).toList();
     return snapshot.scanAll(new RangesRequest(next, limit, Integer.MAX_VALUE, false));
   }
 
   private static List<RangePart> readFirst(StorageReads snapshot, Deque<KeyRange> left, int limit) {
     KeyRange range = left.getFirst();
-    ScanPage page = snapshot.scan(new ScanRequest(range.start(), range.toBefore(), null, limit, false));
+    ScanPage page =
+        snapshot.scan(new ScanRequest(range.start(), range.toBefore(), null, limit, false));
     return List.of(
-        new RangePart(page.keys(), page.values(), page.more() ? range.behind(page.keys().getLast(), false) : null));
+        new RangePart(
+            page.keys(),
+            page.values(),
+            page.more() ? range.behind(page.keys().getLast(), false) : null));
   }
 
   private byte[] moved(byte[] key) {
