@@ -27,6 +27,7 @@ import io.halcyon.sql.catalog.store.JobTask;
 import io.halcyon.sql.engine.job.JobErrors;
 import io.halcyon.sql.engine.job.JobRequest;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.restore.DatabaseStorage;
 import java.io.IOException;
@@ -232,14 +233,14 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
         };
     StringJoiner options = new StringJoiner(", ", " WITH (", ")").setEmptyValue("");
     new TreeMap<>(request.getOptionsMap())
-        .forEach(
-            (name, value) -> options.add(value.isEmpty() ? name : name + " = " + literal(value)));
+        .forEach((name, value) ->
+            options.add(value.isEmpty() ? name : name + " = " + QuotedLiteral.of(value)));
     return "%s %s %s%s"
-        .formatted(verb, QuotedName.of(spec.place().name()), literal(spec.place().path()), options);
-  }
-
-  private static String literal(String text) {
-    return "'" + text.replace("'", "''") + "'";
+        .formatted(
+            verb,
+            QuotedName.of(spec.place().name()),
+            QuotedLiteral.of(spec.place().path()),
+            options);
   }
 
   public GetBackupJobResponse get(GetBackupJobRequest request) {

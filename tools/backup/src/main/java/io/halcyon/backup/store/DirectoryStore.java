@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
@@ -199,7 +200,11 @@ final class DirectoryStore implements Store {
   @Override
   public void removeEmptyFolder(String name) throws IOException {
     Path folder = directory.resolve(name);
-    if (StrictFiles.list(folder).isEmpty() && !Files.isSymbolicLink(folder)) {
+    // A symbolic link to an empty folder stays.
+    if (StrictFiles.exists(folder)
+        && Files.readAttributes(folder, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+            .isDirectory()
+        && StrictFiles.list(folder).isEmpty()) {
       Files.deleteIfExists(folder);
     }
   }
