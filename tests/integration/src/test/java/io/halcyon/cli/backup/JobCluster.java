@@ -24,6 +24,7 @@ import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.Jdbc;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -113,7 +114,13 @@ final class JobCluster implements AutoCloseable {
 
     void cut() {
       cut = true;
-      sockets.forEach(socket -> socket.close().syncUninterruptibly());
+      for (Channel socket : List.copyOf(sockets)) {
+        // Past the handlers, which would wait for the calls in progress.
+        ChannelHandlerContext first = socket.pipeline().firstContext();
+        if (first != null) {
+          first.close().syncUninterruptibly();
+        }
+      }
     }
 
     void heal() {
