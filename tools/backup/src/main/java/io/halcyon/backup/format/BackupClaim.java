@@ -86,6 +86,7 @@ public final class BackupClaim {
   public void release() throws IOException {
     if (isHeld()) {
       store.remove(own);
+      store.removeEmptyFolder(BackupDirectory.DATA);
       store.remove(SHARED);
     }
   }

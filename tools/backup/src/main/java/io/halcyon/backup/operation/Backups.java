@@ -99,7 +99,7 @@ public final class Backups {
       warnings.add("taking a full backup, because " + e.getMessage());
       BackupRun.discard(execution);
       execution.reset();
-      next = new Next(execution.locate(series.next(now())), null);
+      next = new Next(next.location(), null);
       execution.remember(NEXT, next);
       manifest = take(next, rotation);
     }
