@@ -1,6 +1,10 @@
 package io.halcyon.router.backup;
 
 import io.halcyon.backup.BackupException;
+import io.halcyon.backup.continuous.Archive;
+import io.halcyon.backup.format.BackupDirectory;
+import io.halcyon.backup.operation.JobResult;
+import io.halcyon.backup.series.SeriesFolders;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
@@ -23,15 +27,19 @@ import io.halcyon.sql.catalog.store.JobTask;
 import io.halcyon.sql.engine.job.JobErrors;
 import io.halcyon.sql.engine.job.JobRequest;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.restore.DatabaseStorage;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Starts backups and restores as jobs, and takes part in those of all routers. Thread-safe.
 public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
@@ -86,6 +94,11 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
     return submit(spec, statement.statement(), statement.submitter(), statement.role());
   }
 
+  @Override
+  public List<String> notices(JobProgress progress) {
+    return Objects.requireNonNull(progress.checkpointAs(JobResult.class)).notices();
+  }
+
   /// @throws SqlError 22023 if the request is malformed, 42501 if it needs a superuser
   private BackupSpec specify(
       StartBackupJobRequest request, Job.Submitter submitter, boolean superuser) {
@@ -102,7 +115,13 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
             submitter.session().zone(),
             services.destinations());
     try {
-      var _ = services.root(spec);
+      BackupDirectory place = services.destinations().backups(spec.place());
+      if (!superuser) {
+        requireOutsideSeries(spec, place);
+      }
+      if (spec.kind().equals(BackupSpec.RECURRING)) {
+        services.requireOwnSeries(place);
+      }
     } catch (IOException | BackupException e) {
       throw PartProblem.of(e).toSqlError();
     }
@@ -111,6 +130,34 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
           DatabaseStorage.of(services.storage().readSnapshot(CatalogStore::load), spec.database());
     }
     return spec;
+  }
+
+  /// A backup in a series could be restored as its newest, and one that is based on a rotated
+  /// backup keeps that from expiring.
+  private void requireOutsideSeries(BackupSpec spec, BackupDirectory place) throws IOException {
+    String base = spec.base();
+    String path = spec.place().path();
+    BackupDirectory root = services.root(spec);
+    String parent = path.substring(0, Math.max(0, path.lastIndexOf('/')));
+    Set<String> targets =
+        Set.copyOf(List.of(spec.place().target(), spec.place().withPath(parent).target()));
+    boolean ofJob =
+        Stream.of(BackupSpec.RECURRING, BackupSpec.CONTINUOUS)
+            .flatMap(kind -> services.jobs().unfinished(kind).stream())
+            .anyMatch(other ->
+                targets.contains(BackupSpec.BACKUP.specificationOf(other.job()).place().target()));
+    if (ofJob
+        || SeriesFolders.isNamedLikeRotated(place)
+        || (base != null && SeriesFolders.isNamedLikeRotated(root.at(base)))
+        || new Archive(root.at(parent)).exists()
+        || Lists.any(
+            root.at(parent).store().below(),
+            each -> SeriesFolders.isNamedLikeRotated(root.at(each.place())))) {
+      throw new SqlError(
+              SqlState.INSUFFICIENT_PRIVILEGE,
+              "only a superuser may write a backup into a series or a continuous backup, or base one on a rotated backup")
+          .withHint("Choose a path in a folder of its own.");
+    }
   }
 
   /// Returns the id of the job that does what a specification says. A job without an end that has
@@ -186,14 +233,14 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
         };
     StringJoiner options = new StringJoiner(", ", " WITH (", ")").setEmptyValue("");
     new TreeMap<>(request.getOptionsMap())
-        .forEach(
-            (name, value) -> options.add(value.isEmpty() ? name : name + " = " + literal(value)));
+        .forEach((name, value) ->
+            options.add(value.isEmpty() ? name : name + " = " + QuotedLiteral.of(value)));
     return "%s %s %s%s"
-        .formatted(verb, QuotedName.of(spec.place().name()), literal(spec.place().path()), options);
-  }
-
-  private static String literal(String text) {
-    return "'" + text.replace("'", "''") + "'";
+        .formatted(
+            verb,
+            QuotedName.of(spec.place().name()),
+            QuotedLiteral.of(spec.place().path()),
+            options);
   }
 
   public GetBackupJobResponse get(GetBackupJobRequest request) {

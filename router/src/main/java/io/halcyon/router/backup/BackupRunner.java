@@ -158,6 +158,7 @@ final class BackupRunner implements JobRunner<BackupSpec> {
       try {
         Duration wait = new Backups(execution, execution.cluster()).untilDue(rotation);
         if (wait.isZero()) {
+          services.requireOwnSeries(place);
           long at = HlcTimestamp.parse(take(spec, execution, place).timestamp()).packed();
           execution.report(progress -> writing(progress, place).withHighWater(at));
           execution.reset();
@@ -204,7 +205,12 @@ final class BackupRunner implements JobRunner<BackupSpec> {
           backup.round();
           execution.report(progress -> progress.withHighWater(backup.head()));
         } catch (IOException | HalcyonException e) {
-          job.reportTrouble(PartProblem.of(e).message());
+          String problem = PartProblem.of(e).message();
+          log.atWarn()
+              .addKeyValue("job", job.id())
+              .addKeyValue("problem", problem)
+              .log("a continuous backup tries again");
+          job.reportTrouble(problem);
         }
         pause(job, interval.minusNanos(services.clock().monotonicNanos() - began));
       }
@@ -266,10 +272,22 @@ final class BackupRunner implements JobRunner<BackupSpec> {
             spec.range(),
             new Selection(spec.tables(), spec.database(), spec.newName()),
             spec.overwrite());
-    RestoreRun.Result restored =
-        new RestoreRun(execution, request)
-            .run(ready -> execution.succeedOnPublishing(result.apply(ready)));
-    execution.succeed(result.apply(restored));
+    try {
+      RestoreRun.Result restored =
+          new RestoreRun(execution, request)
+              .run(ready -> execution.succeedOnPublishing(result.apply(ready)));
+      execution.succeed(result.apply(restored));
+    } catch (IOException | BackupException | HalcyonException e) {
+      if (!RestoreRun.mayHaveWrittenPairs(execution)) {
+        throw e;
+      }
+      PartProblem problem = PartProblem.of(e);
+      throw new PartProblem(
+              problem.kind(),
+              problem.message()
+                  + "; key-value pairs may have been written, so a new restore needs the option overwrite")
+          .toSqlError();
+    }
   }
 
   @Override

@@ -3,20 +3,28 @@ package io.halcyon.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.backup.KeyRange;
+import io.halcyon.backup.format.BackupDirectory;
+import io.halcyon.backup.format.Manifest;
+import io.halcyon.backup.store.Stores;
 import io.halcyon.cli.Run;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.router.destination.DestinationsConfig;
 import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.testkit.Jdbc;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -217,12 +225,28 @@ class BackupJobsIT {
   }
 
   @Test
+  void aBackupThatHasLostAFileFails() throws Exception {
+    String id = cluster.sql("BACKUP TO vault 'robbed' WITH (detached, rate = '192KiB')");
+    Path data = vault.resolve("robbed/data");
+    Predicate<Path> finished = file -> file.toString().endsWith(".records");
+    Files.delete(
+        Eventually.matches(
+                "a file",
+                () -> Lists.filter(StrictFiles.list(data), finished),
+                files -> !files.isEmpty())
+            .getFirst());
+
+    cluster.await(id, "failed");
+    assertThat(cluster.job(id, "error")).endsWith("is missing");
+  }
+
+  @Test
   void aCanceledRestoreLeavesNoShadowData() throws Exception {
     cluster.sql("BACKUP TO vault 'source'");
     String id =
         cluster.sql(
-            "RESTORE TABLE big FROM vault 'source' WITH (new_name = 'never', detached, rate = '512KiB')");
-    cluster.awaitThat(id, "rows_done > 0 OR finished IS NOT NULL OR bytes_done > 3000000");
+            "RESTORE TABLE big FROM vault 'source' WITH (new_name = 'never', detached, rate = '192KiB')");
+    cluster.awaitThat(id, "bytes_done > 3000000");
     cluster.sql("CANCEL JOB " + id);
     cluster.await(id, "canceled");
 
@@ -235,20 +259,89 @@ class BackupJobsIT {
   void aDestinationThatRefusesFilesFailsABackupButOnlyTroublesARecurringOne() throws Exception {
     Path obstacle = Files.createFile(vault.resolve("blocked"));
     Jdbc.failsWith("58030", () -> cluster.sql("BACKUP TO vault 'blocked'"));
+    Files.delete(obstacle);
     String id =
         cluster.sql(
-            "BACKUP TO vault 'blocked' WITH (every = '1s', full_every = '1ms', keep = '1ms', prefix = 'none/')");
+            "BACKUP TO vault 'blocked/series' WITH (every = '1s', full_every = '1ms', keep = '1ms', prefix = 'none/')");
+    cluster.awaitThat(id, "high_water IS NOT NULL");
+    Eventually.holds("a file in place of the folder", () -> replaceByFile(obstacle));
     cluster.awaitThat(id, "error IS NOT NULL");
 
     Files.delete(obstacle);
-    cluster.awaitThat(id, "high_water IS NOT NULL AND error IS NULL");
-    List<Path> first = StrictFiles.list(obstacle);
+    cluster.awaitThat(id, "error IS NULL");
+    Path series = obstacle.resolve("series");
+    Eventually.holds("a backup", () -> !StrictFiles.list(series).isEmpty());
+    List<Path> first = StrictFiles.list(series);
     Eventually.holds("the first backup to expire", () -> !StrictFiles.exists(first.getFirst()));
-    assertThat(cluster.protections()).contains("backup " + obstacle);
+    assertThat(cluster.protections()).contains("backup " + series);
 
     cluster.sql("CANCEL JOB " + id);
     cluster.await(id, "canceled");
-    Eventually.holds("no protection", () -> !cluster.protections().contains("backup " + obstacle));
+    Eventually.holds("no protection", () -> !cluster.protections().contains("backup " + series));
+  }
+
+  /// Returns false if a backup has created the folder again meanwhile.
+  private static boolean replaceByFile(Path folder) throws IOException {
+    Files.move(folder, Files.createTempDirectory(directory, "aside").resolve("folder"));
+    try {
+      Files.createFile(folder);
+      return true;
+    } catch (FileAlreadyExistsException _) {
+      return false;
+    }
+  }
+
+  @Test
+  void theBackupRoleCannotInfluenceASeries() throws Exception {
+    cluster.sql(
+        "CREATE ROLE deployer IN ROLE pg_start_backup", "BACKUP TO vault 'nightly' WITH (rotate)");
+    Path rotated = StrictFiles.list(vault.resolve("nightly")).getFirst();
+
+    for (String rest :
+        List.of(
+            "'own' WITH (incremental_from = '%s')".formatted(vault.relativize(rotated)),
+            "'nightly/own' WITH (prefix = 'p')",
+            "'later/20990101T000000Z'")) {
+      Jdbc.failsWith("42501", () -> cluster.sql("SET ROLE deployer", "BACKUP TO vault " + rest));
+    }
+    assertThatThrownBy(() -> cluster.sql("SET ROLE deployer", "BACKUP TO vault 'nightly'"))
+        .hasMessageContaining("is not empty");
+    assertThat(rotated.resolve("KEEP")).doesNotExist();
+
+    cluster.sql(
+        "DROP ROLE deployer",
+        "CREATE DATABASE small",
+        "BACKUP DATABASE small TO vault 'nightly/small'");
+    assertThatThrownBy(() -> cluster.sql("RESTORE FROM vault 'nightly' WITH (newest)"))
+        .hasMessageContaining("has only the database small");
+    assertThat(succeeds("backup rotate --destination=vault --in=nightly"))
+        .startsWith("incremental");
+    cluster.sql("DROP DATABASE small");
+  }
+
+  @Test
+  void aRecurringJobRefusesTheSeriesOfAnotherCluster() throws Exception {
+    try (Stores stores = new Stores()) {
+      var other = new BackupDirectory(stores.at(vault.resolve("lost/monday").toString()), null);
+      KeyRange all = KeyRange.ALL;
+      other.finish(
+          other.encode(
+              new Manifest(
+                  Manifest.FORMAT,
+                  "id",
+                  "other",
+                  "",
+                  1,
+                  null,
+                  all.start(),
+                  all.end(),
+                  1,
+                  List.of(),
+                  null)));
+    }
+
+    assertThat(command("backup rotate --destination=vault --in=lost --every=1d").err())
+        .contains("restore it first");
   }
 
   @Test

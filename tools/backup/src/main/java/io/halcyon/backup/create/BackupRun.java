@@ -9,6 +9,7 @@ import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.DataFile;
 import io.halcyon.backup.format.Manifest;
 import io.halcyon.backup.parts.Execution;
+import io.halcyon.backup.parts.Part;
 import io.halcyon.backup.parts.TokenExports;
 import io.halcyon.backup.rpc.Exports;
 import io.halcyon.core.backup.RecordReader;
@@ -18,7 +19,6 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.proto.v1.BeginExportRequest;
 import io.halcyon.proto.v1.BeginExportResponse;
-import io.halcyon.raftstorage.engine.rocks.Database;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -53,12 +53,14 @@ public final class BackupRun {
   private static final Logger log = LoggerFactory.getLogger(BackupRun.class);
   private static final long FILE_BYTES = 64L << 20;
   private static final String PLAN = "backup";
+  private static final String CLAIMED = "backup claim";
   private static final String END = "backup end";
 
   /// @param manifest without files and completion time
   private record Plan(Manifest manifest, ExportTask export) {}
 
-  /// @param sealed the manifest's file if it is encrypted, because each encryption gives other bytes
+  /// @param sealed the manifest's file if it is encrypted, because each encryption gives other
+  ///   bytes
   private record End(String time, byte[] sealed) {}
 
   private final Execution<? extends Exports> execution;
@@ -84,7 +86,11 @@ public final class BackupRun {
   /// @throws IOException if a file cannot be written
   public Manifest run() throws IOException, InterruptedException {
     Plan plan = execution.once(PLAN, Plan.class, this::plan);
-    BackupClaim claim = BackupClaim.take(target, plan.export().claim());
+    // A claim is taken only once, because a location that has lost it has lost files too.
+    long id = plan.export().claim();
+    var _ = execution.once(CLAIMED, Boolean.class, () -> BackupClaim.take(target, id).isHeld());
+    BackupClaim claim = new BackupClaim(target, id);
+    claim.requireHeld();
     if (execution.recall(END, End.class) == null) {
       try {
         export(plan);
@@ -112,7 +118,10 @@ public final class BackupRun {
     long oldest = manifest.base() == null ? manifest.timestamp() : manifest.since();
     execution.protect(oldest);
     byte[] start = plan.export().ranges().getFirst().keys().start();
-    execution.run(plan.export(), TokenExports.parts(begin(manifest.timestamp(), ""), start), 0);
+    List<Part.Tokens> parts =
+        new TokenExports(execution.cluster())
+            .confirmedParts(begin(manifest.timestamp(), ""), start, target.store().place());
+    execution.run(plan.export(), parts, 0);
     // Fails if the protection has ended meanwhile; a dropped tablespace may then have been skipped.
     execution.protect(oldest);
   }
@@ -135,6 +144,10 @@ public final class BackupRun {
               return new End(now, target.isEncrypted() ? target.encode(whole) : new byte[0]);
             });
     Manifest manifest = plan.manifest().finished(end.time(), files);
+    List<String> damage = execution.isResumable() ? target.damage(manifest) : List.of();
+    if (!damage.isEmpty()) {
+      throw new IOException(damage.getFirst());
+    }
     target.finish(target.isEncrypted() ? end.sealed() : target.encode(manifest));
     if (execution.isResumable()) {
       removeUnlisted(target, manifest);
@@ -154,7 +167,7 @@ public final class BackupRun {
   }
 
   /// Deletes the backup that an execution has begun. If all its data has been written, it is
-  /// completed instead, because a former owner of the job may be writing its manifest. 
+  /// completed instead, because a former owner of the job may be writing its manifest.
   public static void discard(Execution<?> execution) throws IOException, InterruptedException {
     execution.stopParts();
     Plan plan = execution.recall(PLAN, Plan.class);
@@ -201,7 +214,13 @@ public final class BackupRun {
             : ranges(database, base);
     return new Plan(
         manifest,
-        new ExportTask(execution.locate(target), Randomness.identity(), now.getAtTimestamp(), ranges, leased, fileBytes));
+        new ExportTask(
+            execution.locate(target),
+            Randomness.identity(),
+            now.getAtTimestamp(),
+            ranges,
+            leased,
+            fileBytes));
   }
 
   private Manifest.@Nullable Database database(BeginExportResponse now) {

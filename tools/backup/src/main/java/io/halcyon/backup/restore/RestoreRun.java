@@ -11,7 +11,6 @@ import io.halcyon.backup.parts.Execution;
 import io.halcyon.backup.parts.TokenExports;
 import io.halcyon.backup.rpc.Loads;
 import io.halcyon.proto.v1.BeginExportRequest;
-import io.halcyon.raftstorage.engine.rocks.Database;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -50,6 +49,7 @@ public final class RestoreRun {
   private static final KeyRange DESCRIPTIONS =
       new KeyRange(CatalogKeys.RANGE.start(), LeasedKeys.RANGE.end());
 
+  private static final String WRITES_PAIRS = "writes pairs";
   private static final String LEASED = "leased keys";
 
   private final Execution<Loads> execution;
@@ -58,6 +58,11 @@ public final class RestoreRun {
   public RestoreRun(Execution<Loads> execution, Request request) {
     this.execution = execution;
     this.request = request;
+  }
+
+  /// Returns whether an execution may have written key-value pairs, which a failure does not undo.
+  public static boolean mayHaveWrittenPairs(Execution<?> execution) {
+    return execution.recall(WRITES_PAIRS, Boolean.class) != null;
   }
 
   /// Returns the storage ids under which an execution loads tables.
@@ -127,7 +132,8 @@ public final class RestoreRun {
     for (Chain.Link link : chain.links()) {
       if (execution.locate(link.directory()).matches("(\\.\\.(/|$)|/|s3://).*")) {
         throw new BackupException(
-            "the base backup %s is outside the destination".formatted(link.directory().store().place()));
+            "the base backup %s is outside the destination"
+                .formatted(link.directory().store().place()));
       }
     }
   }
@@ -154,7 +160,9 @@ public final class RestoreRun {
 
   private static void requireRows(
       Manifest.@Nullable Database held, Selection selection, Set<Integer> storageIds) {
-    if (held != null && !selection.isAll() && !Set.copyOf(held.storageIds()).containsAll(storageIds)) {
+    if (held != null
+        && !selection.isAll()
+        && !Set.copyOf(held.storageIds()).containsAll(storageIds)) {
       throw new BackupException("the backup has only the database " + held.name());
     }
   }
@@ -167,7 +175,9 @@ public final class RestoreRun {
         execution,
         point.chain(),
         file -> filter.mayMatch(file) || DESCRIPTIONS.meets(file.firstKey(), file.lastKey()));
-    boolean replays = !point.log().segments().isEmpty();
+    if (!filter.pairs().isEmpty()) {
+      var _ = execution.once(WRITES_PAIRS, Boolean.class, () -> true);
+    }
     // A later backup's record for a key replaces an earlier backup's.
     for (Chain.Link link : links) {
       boolean full = link.manifest().base() == null;
@@ -184,7 +194,7 @@ public final class RestoreRun {
             .awaitResolved(cluster.begin(BeginExportRequest.getDefaultInstance()));
       }
     }
-    if (replays) {
+    if (!point.log().segments().isEmpty()) {
       ReplayTask.replay(execution, point.log(), filter);
     }
   }

@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
@@ -72,9 +73,10 @@ final class DirectoryStore implements Store {
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
               throws IOException {
             if (isMarker(file)) {
- return FileVisitResult.CONTINUE;
- }
- sizes.put(root.relativize(file).toString(),
+              return FileVisitResult.CONTINUE;
+            }
+            sizes.put(
+                root.relativize(file).toString(),
                 attributes.isSymbolicLink() ? StrictFiles.sizeOrZero(file) : attributes.size());
             return FileVisitResult.CONTINUE;
           }
@@ -198,7 +200,11 @@ final class DirectoryStore implements Store {
   @Override
   public void removeEmptyFolder(String name) throws IOException {
     Path folder = directory.resolve(name);
-    if (StrictFiles.list(folder).isEmpty() && !Files.isSymbolicLink(folder)) {
+    // A symbolic link to an empty folder stays.
+    if (StrictFiles.exists(folder)
+        && Files.readAttributes(folder, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+            .isDirectory()
+        && StrictFiles.list(folder).isEmpty()) {
       Files.deleteIfExists(folder);
     }
   }
@@ -220,9 +226,9 @@ final class DirectoryStore implements Store {
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
               throws IOException {
             if (!isMarker(file)) {
- Files.delete(file);
- }
- return FileVisitResult.CONTINUE;
+              Files.delete(file);
+            }
+            return FileVisitResult.CONTINUE;
           }
 
           @Override
@@ -232,9 +238,9 @@ final class DirectoryStore implements Store {
               throw failed;
             }
             if (!Lists.any(StrictFiles.list(folder), DirectoryStore::isMarker)) {
- Files.delete(folder);
- }
- return FileVisitResult.CONTINUE;
+              Files.delete(folder);
+            }
+            return FileVisitResult.CONTINUE;
           }
         });
   }
