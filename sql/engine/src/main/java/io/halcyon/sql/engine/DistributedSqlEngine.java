@@ -6,6 +6,7 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.auth.login.SessionStartup;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.store.JobKind;
 import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.engine.apply.SubscriptionWorker;
 import io.halcyon.sql.engine.catalog.CatalogCache;
@@ -13,6 +14,10 @@ import io.halcyon.sql.engine.catalog.CatalogLeases;
 import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.engine.catalog.SchemaChangeBarrier;
 import io.halcyon.sql.engine.catalog.TableCache;
+import io.halcyon.sql.engine.cron.CronScheduler;
+import io.halcyon.sql.engine.job.JobRunner;
+import io.halcyon.sql.engine.job.JobRunners;
+import io.halcyon.sql.engine.job.RunningJob;
 import io.halcyon.sql.engine.maintenance.AnalyzeRunner;
 import io.halcyon.sql.engine.maintenance.AutoAnalyzer;
 import io.halcyon.sql.engine.maintenance.BackgroundMaintenance;
@@ -21,8 +26,8 @@ import io.halcyon.sql.engine.maintenance.VectorRetraining;
 import io.halcyon.sql.engine.schemachange.Backfills;
 import io.halcyon.sql.engine.schemachange.IndexRebuilds;
 import io.halcyon.sql.engine.schemachange.JobAttempt;
+import io.halcyon.sql.engine.job.JobLease;
 import io.halcyon.sql.engine.schemachange.JobControl;
-import io.halcyon.sql.engine.schemachange.JobLease;
 import io.halcyon.sql.engine.schemachange.JobSession;
 import io.halcyon.sql.engine.schemachange.Jobs;
 import io.halcyon.sql.engine.schemachange.MoveCutover;
@@ -75,6 +80,7 @@ public final class DistributedSqlEngine implements SqlEngine {
   private final IndexRebuilds rebuilds;
   private final MigratedIndexes migrated;
   private final Spreader spreader;
+  private final CronScheduler schedules;
   private final NotificationFeed notifications;
   private final ProcessMemory memory;
   private final CatalogCache catalogs;
@@ -147,7 +153,7 @@ public final class DistributedSqlEngine implements SqlEngine {
               spreader().onUse();
             });
     this.backfills = new Backfills(storage, catalogs, statistics, clock, memory);
-    this.jobControl = new JobControl(storage);
+    this.jobControl = new JobControl(storage, new JobRunners(storage, config.jobLease()));
     this.rebuilds = new IndexRebuilds(storage, catalogs, clock);
     this.migrated =
         new MigratedIndexes(
@@ -167,13 +173,12 @@ public final class DistributedSqlEngine implements SqlEngine {
             catalogs,
             jobControl,
             this::newJobAttempt,
-            this::runSubscription,
-            config.jobLease(),
             clock,
             () -> {
               maintenance().removeUnusedIfIdle();
               rebuildIndexes();
             });
+    this.schedules = new CronScheduler(storage, catalogs, jobControl, this::openSession, clock);
     this.spreader =
         new Spreader(storage, catalogs, modifications, counters, jobs, config.spread(), clock);
     this.analyzer =
@@ -195,6 +200,12 @@ public final class DistributedSqlEngine implements SqlEngine {
             new AutoAnalyzer(
                 catalogs, statistics, modifications, analyzer, () -> routers.getAsInt(), random),
             clock);
+    registerJobRunners(jobControl.runners());
+  }
+
+  /// Registers the kinds of jobs that need only the engine.
+  private void registerJobRunners(JobRunners runners) {
+    runners.register(JobKind.SUBSCRIPTION, JobRunner.releasingLease(this::runSubscription));
   }
 
   /// Tells the engine how many routers share the writes, including this one.
@@ -240,7 +251,7 @@ public final class DistributedSqlEngine implements SqlEngine {
         checkCancelled);
   }
 
-  private void runSubscription(JobLease lease, BooleanSupplier closed) {
+  private void runSubscription(RunningJob<Integer> job) {
     new SubscriptionWorker(
             storage,
             catalogs,
@@ -248,8 +259,7 @@ public final class DistributedSqlEngine implements SqlEngine {
             this::openSession,
             config.subscriber(),
             clock,
-            lease,
-            closed)
+            job)
         .run();
   }
 
@@ -265,6 +275,7 @@ public final class DistributedSqlEngine implements SqlEngine {
         sequences,
         statistics,
         jobControl,
+        schedules::reports,
         memory,
         clock,
         new SessionNotifications(storage, notifications, database, config.statementBytesMax()),
@@ -393,6 +404,16 @@ public final class DistributedSqlEngine implements SqlEngine {
     return jobs;
   }
 
+  /// Returns what submits and controls jobs, and has their runners.
+  public JobControl jobControl() {
+    return jobControl;
+  }
+
+  /// Returns what runs the schedules of `pg_cron`.
+  public CronScheduler schedules() {
+    return schedules;
+  }
+
   /// Returns what spreads colocated tables.
   public Spreader spreader() {
     return spreader;
@@ -406,6 +427,7 @@ public final class DistributedSqlEngine implements SqlEngine {
 
   /// Starts the SQL part of an erasure. Blocks.
   public SqlErasure erasure(SqlErasure.Retry retry) {
+    retry.run(schedules::eraseErrors);
     var ddl = new ErasureDdl(catalogs, this::openSession, clock);
     return new SqlErasure(storage, catalogs, statistics, analyzer, maintenance, ddl, retry);
   }
