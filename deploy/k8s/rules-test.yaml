@@ -18,7 +18,14 @@ tests:
       - {series: 'halcyon_router_sql_connections_limit{protocol="postgres"}', values: 100x30}
       - {series: 'halcyon_router_sql_connections_refused_total', values: 2x30}
       - {series: 'halcyon_certificate_expiry_seconds', values: 1300000x30}
-      - {series: 'halcyon_router_backup_age_seconds', values: 90000x30}
+      - {series: 'halcyon_router_state_version', values: 7x30}
+      - {series: 'halcyon_router_backup_overdue_seconds', values: 0x20 60+60x9}
+      - {series: 'halcyon_router_backup_missing', values: 1x30}
+      - {series: 'halcyon_router_backup_jobs_failing', values: 0x27 1x2}
+      - {series: 'halcyon_router_feed_jobs_failing', values: NaN 0x29}
+      - {series: 'halcyon_router_feed_jobs_lag_seconds', values: 300x30}
+      - {series: 'halcyon_router_schedules_failing', values: 1x20 0x9}
+      - {series: 'halcyon_router_schedules_overdue_seconds', values: 300x30}
       - {series: 'halcyon_router_backup_continuous_lag_seconds', values: 60x30}
       - {series: 'halcyon_router_history_protected_ratio', values: 0.4x30}
       - {series: 'halcyon_router_subscriptions_stopped', values: 0x30}
@@ -49,7 +56,13 @@ tests:
       - {series: 'halcyon_router_sql_connections_limit{protocol="postgres"}', values: 100x30}
       - {series: 'halcyon_router_sql_connections_refused_total', values: 0x28 1 1}
       - {series: 'halcyon_certificate_expiry_seconds', values: -5x30}
-      - {series: 'halcyon_router_backup_age_seconds', values: 95000x30}
+      - {series: 'halcyon_router_state_version', values: 7x30}
+      - {series: 'halcyon_router_backup_overdue_seconds', values: 60+60x30}
+      - {series: 'halcyon_router_backup_jobs_failing', values: 1x30}
+      - {series: 'halcyon_router_feed_jobs_failing', values: 1x30}
+      - {series: 'halcyon_router_feed_jobs_lag_seconds', values: 30+60x30}
+      - {series: 'halcyon_router_schedules_failing', values: 2x30}
+      - {series: 'halcyon_router_schedules_overdue_seconds', values: 30+60x30}
       - {series: 'halcyon_router_backup_continuous_lag_seconds', values: 30+60x30}
       - {series: 'halcyon_router_history_protected_ratio', values: 0.8x30}
       - {series: 'halcyon_router_subscriptions_stopped', values: 1x30}
@@ -75,6 +88,11 @@ tests:
           - {labels: '{alertname="HalcyonCertificateExpiring"}', value: 1}
           - {labels: '{alertname="HalcyonCertificateAlmostExpired"}', value: 1}
           - {labels: '{alertname="HalcyonBackupTooOld"}', value: 1}
+          - {labels: '{alertname="HalcyonBackupFailing"}', value: 1}
+          - {labels: '{alertname="HalcyonFeedFailing"}', value: 1}
+          - {labels: '{alertname="HalcyonFeedLag"}', value: 1}
+          - {labels: '{alertname="HalcyonScheduleFailing"}', value: 1}
+          - {labels: '{alertname="HalcyonScheduleOverdue"}', value: 1}
           - {labels: '{alertname="HalcyonContinuousBackupLag"}', value: 1}
           - {labels: '{alertname="HalcyonProtectedHistoryNearBound"}', value: 1}
           - {labels: '{alertname="HalcyonSubscriptionStopped"}', value: 1}
@@ -84,3 +102,26 @@ tests:
           - {labels: '{alertname="HalcyonReplicationSlotLost"}', value: 1}
           - {labels: '{alertname="HalcyonErasureStalled"}', value: 1}
           - {labels: '{alertname="HalcyonPlacementRuleUnmet"}', value: 1}
+  - name: alerts about backups and feeds outlast a router, and ignore one that knows nothing
+    interval: 1m
+    input_series:
+      - {series: 'halcyon_router_state_version{pod="dies"}', values: 7x600 stale}
+      - {series: 'halcyon_router_backup_missing{pod="dies"}', values: 1x600 stale}
+      - {series: 'halcyon_router_feed_jobs_lag_seconds{pod="dies"}', values: 400x600 stale}
+      - {series: 'halcyon_router_state_version{pod="lives"}', values: 7x1600}
+      - {series: 'halcyon_router_backup_missing{pod="lives"}', values: 1x1600}
+      - {series: 'halcyon_router_backup_overdue_seconds{pod="lives"}', values: 400x1600}
+      - {series: 'halcyon_router_feed_jobs_lag_seconds{pod="lives"}', values: 400x1600}
+      - {series: 'halcyon_router_state_version{pod="cut off"}', values: 0x1600}
+      - {series: 'halcyon_router_backup_overdue_seconds{pod="cut off"}', values: 0x1600}
+      - {series: 'halcyon_router_feed_jobs_lag_seconds{pod="cut off"}', values: NaN}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing", alertname=~".*(Backup|Feed).*"})
+        eval_time: 10h2m
+        exp_samples:
+          - {labels: '{alertname="HalcyonBackupTooOld"}', value: 1}
+          - {labels: '{alertname="HalcyonFeedLag"}', value: 1}
+      - expr: count(ALERTS{alertstate="firing", alertname="HalcyonBackupMissing"})
+        eval_time: 26h1m
+        exp_samples:
+          - {labels: '{}', value: 1}

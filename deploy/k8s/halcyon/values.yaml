@@ -104,7 +104,8 @@ service:
   type: ClusterIP
   annotations: {}
 
-# With backup.enabled this account is the backup jobs' alone, and nodes and routers have one without annotations.
+# With destinations, routers have this account. With backup.enabled, the backup pods have it. In both cases the other
+# servers have one without annotations.
 serviceAccount:
   annotations: {}
 
@@ -138,12 +139,45 @@ networkPolicy:
   # Empty, with metrics.serviceMonitor.enabled: the Prometheus operator's pods in any namespace.
   metricsFrom: []
 
-# Backups by a schedule, and another one that restores the newest into a cluster of the job's own.
+# Where the routers write backups and feeds, by the name that SQL and the values below use. Only routers get these
+# secrets and volumes. To change a location or a key, add a destination with another name.
+destinations: {}
+#  store:
+#    location: s3://backups/shop     # or kafka://HOST:PORT/TOPIC-PREFIX; or, for a directory, only volumeClaim
+#    volumeClaim: ""                 # must be ReadWriteMany
+#    region: eu-central-1
+#    endpoint: ""                    # of an object store other than Amazon's
+#    secret: backup-store            # its entry `credentials` is an AWS credentials file, or Kafka's client properties
+#    keySecret: backup-key           # its entry `key` encrypts backups (openssl rand -hex 32)
+
+# Feed jobs by name. Each install and upgrade starts those that do not run. CANCEL JOB ends one.
+feeds: {}
+#  orders:
+#    destination: store
+#    path: orders                    # within the destination; for Kafka, the topic
+#    database: ""                    # empty: the default database
+#    tables: [public.orders]         # as in SQL
+#    keys: user/                     # a prefix of the key-value store
+#    initialScan: false
+#    before: false
+
 backup:
+  # Recommended: the name of a destination. The routers then take the backups, and no backup pod runs. Each install and
+  # upgrade starts that job, or applies changed values to it. CANCEL JOB ends it.
+  destination: ""
+  # Within the destination; empty: its root.
+  path: ""
+  every: 1d
+  # Backs up continuously instead, for point-in-time restore. Needs a path or place of its own.
+  continuous: false
+  # Backups in between are incremental.
+  fullEvery: 7d
+  keep: 30d
+
+  # All further values are for backups by pods, instead of a destination: one by a schedule, and another that restores
+  # the newest into a cluster of its own.
   enabled: false
   schedule: "0 3 * * *"
-  # Backs up continuously instead of by the schedule, for point-in-time restore. Needs a place of its own.
-  continuous: false
   # s3://BUCKET/PATH; or a directory below /backups, which is the volume of volumeClaim.
   place: ""
   volumeClaim: ""
@@ -152,9 +186,6 @@ backup:
   secret: ""
   # A Secret with the key that backups are encrypted with, in its entry `key` (openssl rand -hex 32).
   keySecret: ""
-  # Backups in between are incremental.
-  fullEvery: 7d
-  keep: 30d
   # A backup or restore job that has not ended after this long fails, whether its pod has started or not.
   deadlineSeconds: 86400
   restoreDeadlineSeconds: 86400

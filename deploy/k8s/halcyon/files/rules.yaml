@@ -166,13 +166,28 @@ groups:
         annotations:
           summary: The certificate of {{ or $labels.pod $labels.instance }}, or its CA, has expired or will within 2 days.
           runbook: docs/operate/runbooks.md#halcyoncertificatealmostexpired
+      # Every router reports the whole cluster's backups, feeds and schedules, so these outlast the loss of a router.
+      - alert: HalcyonBackupFailing
+        expr: max by (namespace) (halcyon_router_backup_jobs_failing > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} backup jobs have failed or are retrying after an error."
+          runbook: docs/operate/runbooks.md#halcyonbackupfailing
       - alert: HalcyonBackupTooOld
-        expr: min by (namespace) (halcyon_router_backup_age_seconds > 0) > 26 * 3600
+        expr: min by (namespace) (halcyon_router_backup_overdue_seconds and halcyon_router_state_version > 0) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: The newest backup is {{ $value | humanizeDuration }} old.
+          summary: A backup has been overdue for {{ $value | humanizeDuration }}.
           runbook: docs/operate/runbooks.md#halcyonbackuptooold
+      - alert: HalcyonBackupMissing
+        expr: min by (namespace) (halcyon_router_backup_missing and halcyon_router_state_version > 0) == 1
+        for: 26h
+        labels: {severity: warning}
+        annotations:
+          summary: The cluster has no backup.
+          runbook: docs/operate/runbooks.md#halcyonbackupmissing
       - alert: HalcyonContinuousBackupLag
         expr: min by (namespace) (halcyon_router_backup_continuous_lag_seconds > 0) > 120
         for: 5m
@@ -180,6 +195,34 @@ groups:
         annotations:
           summary: A continuous backup is {{ $value | humanizeDuration }} behind.
           runbook: docs/operate/runbooks.md#halcyoncontinuousbackuplag
+      - alert: HalcyonFeedFailing
+        expr: max by (namespace) (halcyon_router_feed_jobs_failing > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} feed jobs have failed or are retrying after an error."
+          runbook: docs/operate/runbooks.md#halcyonfeedfailing
+      - alert: HalcyonFeedLag
+        expr: max by (namespace) (halcyon_router_feed_jobs_lag_seconds > 300)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A feed job is {{ $value | humanizeDuration }} behind.
+          runbook: docs/operate/runbooks.md#halcyonfeedlag
+      - alert: HalcyonScheduleFailing
+        expr: max by (namespace) (halcyon_router_schedules_failing > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last run of {{ $value }} SQL schedules has not succeeded."
+          runbook: docs/operate/runbooks.md#halcyonschedulefailing
+      - alert: HalcyonScheduleOverdue
+        expr: max by (namespace) (halcyon_router_schedules_overdue_seconds > 300)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A run of a SQL schedule has been due for {{ $value | humanizeDuration }}.
+          runbook: docs/operate/runbooks.md#halcyonscheduleoverdue
       - alert: HalcyonProtectedHistoryNearBound
         expr: max by (namespace) (halcyon_router_history_protected_ratio) > 0.75
         for: 15m

@@ -23,9 +23,9 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{- end -}}
 
-{{/* The service account of nodes and routers, which must not have the backup's identity. */}}
+{{/* The service account of nodes, and of routers without destinations. It must not have the store's identity. */}}
 {{- define "halcyon.serverAccount" -}}
-{{ include "halcyon.fullname" . }}{{ if .Values.backup.enabled }}-server{{ end }}
+{{ include "halcyon.fullname" . }}{{ if or .Values.backup.enabled .Values.destinations }}-server{{ end }}
 {{- end -}}
 
 {{/* Not empty if nodes cannot learn their zone: Kubernetes copies only its own two topology labels to pods, from 1.35 on. */}}

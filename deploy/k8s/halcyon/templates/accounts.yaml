@@ -1,6 +1,6 @@
 {{- $full := include "halcyon.fullname" . -}}
 {{- $servers := include "halcyon.serverAccount" . -}}
-{{- /* Clouds bind an identity to an account's name. So the backup jobs keep this one, and the servers get another. */ -}}
+{{- /* Clouds bind an identity to an account's name. So what writes backups keeps this one, and the other servers get another. */ -}}
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -26,7 +26,7 @@ metadata:
     {{- include "halcyon.labels" . | nindent 4 }}
     app.kubernetes.io/component: router
 spec:
-  serviceAccountName: {{ include "halcyon.serverAccount" . }}
+  serviceAccountName: {{ if .Values.destinations }}{{ $full }}{{ else }}{{ include "halcyon.serverAccount" . }}{{ end }}
   automountServiceAccountToken: false
   enableServiceLinks: false
   terminationGracePeriodSeconds: 60
@@ -74,6 +74,9 @@ spec:
           value: "7443"
         {{- include "halcyon.clientSettings" . | nindent 8 }}
         {{- end }}
+        {{- if .Values.destinations }}
+        {{- include "halcyon.destinationSettings" . | trim | nindent 8 }}
+        {{- end }}
         {{- include "halcyon.settings" .Values.router.settings | nindent 8 }}
       ports:
         - {name: grpc, containerPort: 7400}
@@ -94,9 +97,15 @@ spec:
         {{- if .Values.tls.enabled }}
         - {name: tls, mountPath: /tls, readOnly: true}
         {{- end }}
+        {{- with include "halcyon.destinationMounts" . | trim }}
+        {{- . | nindent 8 }}
+        {{- end }}
   volumes:
     {{- include "halcyon.tmpVolume" $tmp | nindent 4 }}
     {{- if .Values.tls.enabled }}
     {{- include "halcyon.tlsVolume" (dict "root" . "part" "router") | nindent 4 }}
+    {{- end }}
+    {{- with include "halcyon.destinationVolumes" . | trim }}
+    {{- . | nindent 4 }}
     {{- end }}
 {{- end -}}

@@ -1,9 +1,10 @@
 package io.halcyon.router;
 
+import io.halcyon.router.health.JobStatus;
 import io.halcyon.router.activity.CarrierScheduler;
 import io.halcyon.router.admin.ClusterSummary;
 import io.halcyon.router.console.SqlReports;
-import io.halcyon.router.health.RecentReplicationStatus;
+import io.halcyon.router.health.RecentStatus;
 import io.halcyon.router.health.ReplicationStatus;
 import io.halcyon.router.health.ReplicationStatus.Slot;
 import io.halcyon.router.health.ReplicationStatus.Subscription;
@@ -90,10 +91,48 @@ final class RouterGauges {
       RouterMetrics metrics, SqlServices sql, DistributedSqlEngine engine, ClusterView view) {
     SqlReports reports = new SqlReports(sql, engine::catalog);
     var recent =
-        new RecentReplicationStatus(
+        new RecentStatus<>(
             () -> usesReplication(engine, view),
+            ReplicationStatus.NONE,
             () -> ReplicationStatus.read(reports::check),
             sql.clock());
+    registerReplication(metrics, recent);
+    registerJobs(
+        metrics,
+        new RecentStatus<>(
+            () ->
+                !engine.jobControl().runners().destinations().isEmpty()
+                    || !engine.schedules().reports().isEmpty(),
+            JobStatus.NONE,
+            () -> JobStatus.read(reports::check),
+            sql.clock()));
+  }
+
+  private static void registerJobs(RouterMetrics metrics, RecentStatus<JobStatus> recent) {
+    metrics.gauge(
+        "halcyon.router.backup.jobs.failing",
+        "Backup jobs that have failed or are retrying after an error",
+        () -> recent.measure(JobStatus::failingBackups));
+    metrics.gauge(
+        "halcyon.router.feed.jobs.failing",
+        "Feed jobs that have failed or are retrying after an error",
+        () -> recent.measure(JobStatus::failingFeeds));
+    metrics.gauge(
+        "halcyon.router.feed.jobs.lag.seconds",
+        "Greatest lag of a feed job that is not paused",
+        () -> recent.measure(JobStatus::feedLagSeconds));
+    metrics.gauge(
+        "halcyon.router.schedules.failing",
+        "SQL schedules whose last run has not succeeded",
+        () -> recent.measure(JobStatus::failingSchedules));
+    metrics.gauge(
+        "halcyon.router.schedules.overdue.seconds",
+        "Longest time for which a run of a SQL schedule has been due",
+        () -> recent.measure(JobStatus::scheduleOverdueSeconds));
+  }
+
+  private static void registerReplication(
+      RouterMetrics metrics, RecentStatus<ReplicationStatus> recent) {
     metrics.gauge(
         "halcyon.router.subscriptions.stopped",
         "Subscriptions that an error has stopped or disabled",
@@ -170,8 +209,16 @@ final class RouterGauges {
     metrics.gauge(
         "halcyon.router.backup.age.seconds", "Age of the newest backup", gauges::backupAgeSeconds);
     metrics.gauge(
+        "halcyon.router.backup.missing",
+        "1 if no backup of the whole cluster is recorded",
+        gauges::backupMissing);
+    metrics.gauge(
+        "halcyon.router.backup.overdue.seconds",
+        "Longest time for which a backup has been overdue",
+        gauges::backupOverdueSeconds);
+    metrics.gauge(
         "halcyon.router.backup.continuous.lag.seconds",
-        "Age of the last recorded position of a continuous backup",
+        "Greatest age of the last recorded position of a continuous backup",
         gauges::continuousLagSeconds);
     metrics.gauge(
         "halcyon.router.erasure.pending.seconds",

@@ -91,6 +91,7 @@ public final class Console {
                     () -> HotKeysJson.of(admin.cluster(), activity.keys()::of)),
             "/subscriptions.json", new CachedPage(clock, SHORT_LIFETIME, sql::subscriptions),
             "/slots.json", new CachedPage(clock, SHORT_LIFETIME, sql::slots),
+            "/schedules.json", new CachedPage(clock, SHORT_LIFETIME, sql::schedules),
             "/jobs.json", new CachedPage(clock, SHORT_LIFETIME, sql::jobs));
   }
 

@@ -36,7 +36,7 @@ final class RecentFindings {
     this.lifetime =
         switch (check) {
           case LOCKS -> Duration.ofSeconds(2);
-          case REPLICATION -> Duration.ofSeconds(5);
+          case REPLICATION, JOBS -> Duration.ofSeconds(5);
           case INDEXES -> Duration.ofSeconds(30);
         };
   }

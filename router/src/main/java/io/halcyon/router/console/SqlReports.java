@@ -1,5 +1,6 @@
 package io.halcyon.router.console;
 
+import io.halcyon.router.health.ErrorNames;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
@@ -57,16 +58,25 @@ public final class SqlReports {
   /// an error has stopped the subscription, so the subscription's state is shown.
   private static final String JOBS =
       """
-      SELECT job_id AS id, table_name AS "table", user_name AS "user", statement AS sql,
+      SELECT job_id AS id, kind, coalesce(target, table_name::text) AS subject, user_name AS "user", statement AS sql,
         CASE WHEN status = 'running' AND s.state IN ('stopped', 'retrying') THEN s.state
+          WHEN status = 'running' AND j.error IS NOT NULL THEN 'retrying'
           ELSE status END AS status,
+        bytes_done AS bytes, j.lag_seconds AS "lagSeconds",
         rows_done AS rows, fraction_completed AS fraction, j.error IS NOT NULL AS "hasError",
-        s.error_code AS "errorCode", s.error_table AS "errorTable",
+        coalesce(s.error_code, j.error_code) AS "errorCode", s.error_table AS "errorTable",
         date_part('epoch', created) * 1000 AS "createdMillis",
         date_part('epoch', coalesce(finished, now()) - created) * 1000 AS millis,
         count(*) OVER () AS total
       FROM halcyon_jobs j LEFT JOIN halcyon_subscriptions s USING (job_id)
       ORDER BY finished IS NULL DESC, job_id DESC LIMIT 200
+      """;
+
+  private static final String SCHEDULES =
+      """
+      SELECT jobid AS id, coalesce(jobname, '') AS name, datname::text AS database, username::text AS "user", failures,
+        last_error_code AS "errorCode", overdue_seconds AS "overdueSeconds", count(*) OVER () AS total
+      FROM halcyon_schedules ORDER BY failures DESC, datname, jobid LIMIT 200
       """;
 
   private final SqlServices services;
@@ -89,6 +99,10 @@ public final class SqlReports {
 
   String jobs() {
     return Json.object(json -> write(json, queries.run(DatabaseDescriptor.FIRST, JOBS)));
+  }
+
+  String schedules() {
+    return Json.object(json -> write(json, queries.run(DatabaseDescriptor.FIRST, SCHEDULES)));
   }
 
   String subscriptions() {

@@ -1,5 +1,6 @@
 package io.halcyon.router.health;
 
+import io.halcyon.core.version.Finalization;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.router.admin.ClusterDiagnostics;
 import io.halcyon.router.admin.Finding;
@@ -18,14 +19,20 @@ public final class HealthChecks {
   public static List<Finding> run(
       GetClusterResponse cluster, Audience audience, Function<SqlCheck, List<Finding>> sql) {
     List<Finding> findings = new ArrayList<>(ClusterDiagnostics.of(cluster));
-    findings.addAll(
-        BackupFindings.of(cluster.getState().getHistory(), cluster.getNowMillis(), audience));
+    // A router that has reached no node knows of no backup.
+    if (cluster.getState().hasHistory() || cluster.getState().getNodesCount() > 0) {
+      findings.addAll(
+          BackupFindings.of(cluster.getState().getHistory(), cluster.getNowMillis(), audience));
+    }
     findings.addAll(
         IsolationFindings.of(cluster.getState(), cluster.getRouters().getIsolationList()));
     // SQL would wait for a shard that has no leader.
     if (findings.stream().noneMatch(each -> each.severity() == Finding.Severity.CRITICAL)) {
       for (SqlCheck check : SqlCheck.values()) {
-        findings.addAll(sql.apply(check));
+        // Routers of the previous release lack these jobs and their views.
+        if (check != SqlCheck.JOBS || Finalization.isDone(cluster.getState().getLevel())) {
+          findings.addAll(sql.apply(check));
+        }
       }
     }
     findings.sort(Comparator.comparing(Finding::severity));

@@ -10,7 +10,8 @@ import java.util.Map;
 public enum SqlCheck {
   LOCKS,
   INDEXES,
-  REPLICATION;
+  REPLICATION,
+  JOBS;
 
   /// Runs queries with a superuser's privileges.
   @FunctionalInterface
@@ -28,6 +29,7 @@ public enum SqlCheck {
         case LOCKS -> BlockedSessions.of(queries, audience);
         case INDEXES -> IndexFindings.of(queries, audience);
         case REPLICATION -> ReplicationFindings.of(ReplicationStatus.read(queries), audience);
+        case JOBS -> JobFindings.of(JobStatus.read(queries), audience);
       };
     } catch (HalcyonException e) {
       return notChecked(audience == Audience.PUBLIC ? "the query failed" : e.failure().message());
@@ -43,7 +45,7 @@ public enum SqlCheck {
             "not checked: " + why,
             switch (this) {
               case LOCKS -> "see halcyon admin txn list --blocked";
-              case INDEXES, REPLICATION -> "run halcyon doctor again later";
+              case INDEXES, REPLICATION, JOBS -> "run halcyon doctor again later";
             }));
   }
 }

@@ -1,5 +1,7 @@
 package io.halcyon.router.history;
 
+import java.util.stream.Stream;
+import java.time.Duration;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.proto.v1.BackupRecord;
@@ -23,11 +25,31 @@ public record HistoryGauges(Supplier<HistoryState> history, PhysicalClock clock)
   }
 
   public double backupAgeSeconds() {
-    return ageOfNewest(_ -> true);
+    RecordedBackups backups = backups();
+    return longestSeconds(backups.newest().stream().map(backups::age));
+  }
+
+  /// Returns 1 if no backup of the whole cluster is recorded.
+  public double backupMissing() {
+    return backups().newest().isEmpty() ? 1 : 0;
+  }
+
+  public double backupOverdueSeconds() {
+    RecordedBackups backups = backups();
+    return longestSeconds(backups.overdue().stream().map(backups::overdueBy));
   }
 
   public double continuousLagSeconds() {
-    return ageOfNewest(BackupRecord::getContinuous);
+    RecordedBackups backups = backups();
+    return longestSeconds(backups.continuous().stream().map(backups::age));
+  }
+
+  private RecordedBackups backups() {
+    return new RecordedBackups(history.get(), clock.millis());
+  }
+
+  private static double longestSeconds(Stream<Duration> durations) {
+    return durations.mapToLong(Duration::toMillis).max().orElse(0) / 1e3;
   }
 
   public double pendingErasureSeconds() {
@@ -37,18 +59,7 @@ public record HistoryGauges(Supplier<HistoryState> history, PhysicalClock clock)
         : 0;
   }
 
-  private double ageOfNewest(Predicate<BackupRecord> which) {
-    return ageSeconds(
-        history.get().getBackupsList().stream()
-            .filter(which)
-            .mapToLong(BackupRecord::getTimestamp)
-            .max()
-            .orElse(0));
-  }
-
   private double ageSeconds(long timestamp) {
-    return timestamp == 0
-        ? 0
-        : Math.max(1, clock.millis() - HlcTimestamp.millisOf(timestamp)) / 1e3;
+    return Math.max(1, clock.millis() - HlcTimestamp.millisOf(timestamp)) / 1e3;
   }
 }

@@ -2,7 +2,7 @@
 import { showCluster } from "./cluster.js";
 import { $, element, keyed, request, show } from "./dom.js";
 import { showHistory } from "./history.js";
-import { showActivity, showConnections, showHotKeys, showJobs, showSlots, showStatements, showSubscriptions, showTables } from "./sql.js";
+import { showActivity, showConnections, showHotKeys, showJobs, showSchedules, showSlots, showStatements, showSubscriptions, showTables } from "./sql.js";
 
 const LATE_MILLIS = 6e3;
 const links = [...document.querySelectorAll("nav a")];
@@ -29,6 +29,7 @@ const sources = [
   { path: "tables.json", query: () => "?database=" + encodeURIComponent($("database").value), pages: ["tables"], seconds: 10, show: showTables },
   { path: "hot-keys.json", pages: ["tables"], seconds: 4, show: showHotKeys },
   { path: "jobs.json", pages: ["jobs"], seconds: 2, show: showJobs },
+  { path: "schedules.json", pages: ["jobs"], seconds: 4, show: showSchedules },
   { path: "subscriptions.json", pages: ["replication"], seconds: 2, show: showSubscriptions },
   { path: "slots.json", pages: ["replication"], seconds: 2, show: showSlots },
 ];

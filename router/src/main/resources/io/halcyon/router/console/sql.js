@@ -111,14 +111,28 @@ function status(text, job) {
   const troubled = (job.hasError || job.errorName) && text !== "canceled";
   return [element("span", text, { class: kind }), note(troubled ? trouble(job, job.hasError ? "SHOW JOBS" : "halcyon_subscriptions") : "")];
 }
-export const showJobs = listing("job-list", ["id"], "unfinished and recent ones", "No jobs in the last week.", [
-  column("Job", "id"), column("Status", "status", status, "state"), name("Table, user", "table", "user"), SQL,
-  column("Progress", "fraction", value => element("progress", null, { value, title: `${Math.round(100 * value)} %` })),
-  numeric("Rows", "rows"), column("Started", "createdMillis", at => new Date(at).toLocaleString(), "soft"), numeric("Time", "millis", duration)]);
-
-// ---- replication
 
 const seconds = value => duration(1000 * Math.max(0, value));
+
+// A job without an end, such as a feed, has a lag in place of a fraction.
+function progress(_, { kind, fraction, lagSeconds, rows, bytes }) {
+  const done = [rows ? `${count(rows)} rows` : "", bytes ? size(bytes) : ""].filter(Boolean).join(", ");
+  if (lagSeconds != null) return [kind === "recurring backup" ? `covers up to ${seconds(lagSeconds)} ago` : `${seconds(lagSeconds)} behind`, note(done)];
+  return [fraction == null ? "–" : element("progress", null, { value: fraction, title: `${Math.round(100 * fraction)} %` }), note(done)];
+}
+export const showJobs = listing("job-list", ["id"], "unfinished and recent ones", "No jobs in the last week.", [
+  column("Job", "id"), column("Kind", "kind"), column("Status", "status", status, "state"), name("Table or destination, user", "subject", "user"), SQL,
+  column("Progress", "status", progress), column("Started", "createdMillis", at => new Date(at).toLocaleString(), "soft"), numeric("Time", "millis", duration)]);
+
+function scheduleState(failures, row) {
+  if (!failures) return element("span", "no failure", { class: "good" });
+  return [element("span", `the last ${failures === 1 ? "run" : `${count(failures)} runs`} did not succeed`, { class: "bad" }), note(trouble(row, "cron.job_run_details"))];
+}
+export const showSchedules = listing("schedule-list", ["database", "id"], "failing ones first", "No active schedules.", [
+  column("Schedule", "id"), name("Name, database", "name", "database"), column("User", "user"), column("State", "failures", scheduleState, "wide"),
+  numeric("Due for", "overdueSeconds", value => value ? seconds(value) : "–")]);
+
+// ---- replication
 
 function subscriptionState(text, row) {
   const kind = { following: "good", stopped: "bad", retrying: "warn", disabled: row.errorName ? "bad" : "soft" }[text] ?? "";

@@ -69,6 +69,7 @@ class ConsoleIT {
           "tables",
           "hot-keys",
           "jobs",
+          "schedules",
           "subscriptions",
           "slots");
   private static EmbeddedCluster cluster;

@@ -11,40 +11,43 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads the replication status on demand for gauges, which must answer while SQL is unavailable.
+/// Reads a status from system views on demand for gauges, which must answer while SQL is unavailable.
 /// Thread-safe.
-public final class RecentReplicationStatus {
-  private static final Logger log = LoggerFactory.getLogger(RecentReplicationStatus.class);
+public final class RecentStatus<T> {
+  private static final Logger log = LoggerFactory.getLogger(RecentStatus.class);
   private static final long LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long WAIT_MILLIS = 500;
 
   private final BooleanSupplier inUse;
-  private final Supplier<ReplicationStatus> read;
+  private final T none;
+  private final Supplier<T> read;
   private final PhysicalClock clock;
-  private volatile @Nullable ReplicationStatus latest;
+  private volatile @Nullable T latest;
   private @Nullable CompletableFuture<Boolean> run; // guarded by this
   private long startedNanos; // guarded by this
 
   /// @param inUse whether there is anything to read; must not block
-  public RecentReplicationStatus(
-      BooleanSupplier inUse, Supplier<ReplicationStatus> read, PhysicalClock clock) {
+  /// @param none the status while there is nothing to read
+  public RecentStatus(
+      BooleanSupplier inUse, T none, Supplier<T> read, PhysicalClock clock) {
     this.inUse = inUse;
+    this.none = none;
     this.read = read;
     this.clock = clock;
   }
 
   /// Returns a figure of the status; NaN before the first reading and after a failed one. Blocks
   /// for half a second at most.
-  public synchronized double measure(ToDoubleFunction<ReplicationStatus> figure) {
+  public synchronized double measure(ToDoubleFunction<T> figure) {
     if (!inUse.getAsBoolean()) {
-      latest = ReplicationStatus.NONE;
+      latest = none;
     } else if (run == null
         || (run.isDone() && clock.monotonicNanos() - startedNanos > LIFETIME_NANOS)) {
       startedNanos = clock.monotonicNanos();
       run = CompletableFuture.supplyAsync(this::refresh, Thread::startVirtualThread);
       var _ = run.copy().completeOnTimeout(false, WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
     }
-    ReplicationStatus status = latest;
+    T status = latest;
     return status == null ? Double.NaN : figure.applyAsDouble(status);
   }
 
@@ -53,7 +56,7 @@ public final class RecentReplicationStatus {
       latest = read.get();
     } catch (HalcyonException e) {
       latest = null;
-      log.atDebug().setCause(e).log("the replication status is unavailable");
+      log.atDebug().setCause(e).log("the status for gauges is unavailable");
     }
     return true;
   }

@@ -1,12 +1,12 @@
-package io.halcyon.router.console;
+package io.halcyon.router.health;
 
 import io.halcyon.sql.type.CatalogResource;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// Says in words what a SQLSTATE means. The console shows that in place of an error's message,
+/// Says in words what a SQLSTATE means. Reports show that in place of an error's message,
 /// which can quote a row. Stateless.
-final class ErrorNames {
+public final class ErrorNames {
   /// Classes whose condition names say little to an operator.
   private static final Map<String, String> CLASSES =
       Map.of("08", "connection failed", "28", "login refused");
@@ -20,7 +20,7 @@ final class ErrorNames {
   private ErrorNames() {}
 
   /// Returns the meaning with the code, such as `unique violation (23505)`.
-  static String of(String sqlState) {
+  public static String of(String sqlState) {
     String errorClass = sqlState.substring(0, Math.min(2, sqlState.length()));
     String condition =
         CONDITIONS.getOrDefault(sqlState, CONDITIONS.getOrDefault(errorClass + "000", "error"));
