@@ -153,8 +153,8 @@ destinations: {}
 # Feed jobs by name. Each install and upgrade starts those that do not run. CANCEL JOB ends one.
 feeds: {}
 #  orders:
-#    destination: store
-#    path: orders                    # within the destination; for Kafka, the topic
+#    destination: events             # Kafka or a directory
+#    path: orders                    # the topic, or a folder
 #    database: ""                    # empty: the default database
 #    tables: [public.orders]         # as in SQL
 #    keys: user/                     # a prefix of the key-value store

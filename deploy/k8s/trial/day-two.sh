@@ -113,6 +113,26 @@ backup() {
   job backup-verify
 }
 
+job_is() { [ "$(sql "SELECT count(*) FROM halcyon_jobs WHERE kind = '$1' AND status = 'running' AND error IS NULL AND high_water > '$2'")" = 1 ]; }
+
+# Replaces the backup pods by a job of the routers, which must outlast them all. Needs the store and the key of `backup`.
+backup_jobs() {
+  k create secret generic store-credentials --from-literal=credentials=$'aws_access_key_id=trial\naws_secret_access_key=secret\n'
+  upgrade --wait --set destinations.store.location=s3://backups/jobs,destinations.store.secret=store-credentials \
+    --set destinations.store.keySecret=backup-key,destinations.store.region=here,destinations.store.endpoint=http://10.77.0.1:8333 \
+    --set backup.enabled=false,backup.place=,backup.secret=,backup.keySecret=,backup.continuous=false \
+    --set backup.destination=store,backup.path=shop,backup.every=1m
+  rolled_out
+  await job_is 'recurring backup' -infinity
+  upgrade
+  [ "$(sql "SELECT count(*) FROM halcyon_jobs WHERE kind = 'recurring backup'")" = 1 ]
+  [ -z "$(k get cronjob,deploy -l app.kubernetes.io/component=backup -o name)" ]
+  if k get statefulset shop-halcyon-node -o yaml | grep -E 'store-credentials|backup-key'; then return 1; fi
+  restart_routers
+  await job_is 'recurring backup' "$(sql "SELECT now()")"
+  [ "$(metric halcyon_router_backup_missing) $(metric halcyon_router_backup_jobs_failing)" = "0.0 0.0" ]
+}
+
 restart_nodes() { k rollout restart statefulset/shop-halcyon-node && rolled_out; }
 
 # Pod 0 cannot be scheduled. Kubernetes deletes pod 2 regardless, which must keep serving until pod 0 is back.
@@ -219,12 +239,23 @@ restart_all() {
   rolled_out
 }
 
-restore() {
+reinstall() { # options...
   $kubernetes run helm -n data get values shop -o yaml >"$work/values.yaml"
   $kubernetes run helm -n data uninstall shop --wait
   k delete pvc --all
-  helm_install . -f "$work/values.yaml"
+  helm_install . -f "$work/values.yaml" "$@"
+}
+
+restore() {
+  reinstall
   job restore
+}
+
+restore_job() {
+  reinstall --set backup.destination=
+  halcyon restore --destination store --from shop --newest
+  upgrade --set backup.destination=store,backup.path=restored
+  await job_is 'recurring backup' -infinity
 }
 
 client() {
@@ -236,7 +267,7 @@ client() {
 step() {
   local begun=$SECONDS seen=0
   case $1 in
-    install | backup | restart_all | restore) [ -z "${load:-}" ] || kill "$load" && load= ;;
+    install | backup | restart_all | restore | backup_jobs | restore_job) [ -z "${load:-}" ] || kill "$load" && load= ;;
     *)
       [ -n "${load:-}" ] || { client && load=$!; }
       seen=$(wc -l <"$work/client.log")
@@ -256,5 +287,5 @@ step() {
 exec 3>>"$work/day-two.log"
 trap '[ $? = 0 ] || echo "  FAILED: see $work/day-two.log"; jobs -pr | xargs -r kill 2>/dev/null || true' EXIT
 [ $# -gt 0 ] || set -- install ${previous:+new_release finalize} backup enlarge_volumes restart_nodes restart_degraded restart_routers scale_out \
-  drain_machine lose_machine lose_volume join_release scale_in remove_release restart_all restore
+  drain_machine lose_machine lose_volume join_release scale_in remove_release restart_all restore backup_jobs restore_job
 for each in "$@"; do step "$each"; done

@@ -7,6 +7,9 @@
 {{- if not (hasKey $destinations .) }}
 {{- fail (printf "backup.destination is %s, which is not in destinations" .) }}
 {{- end }}
+{{- if hasPrefix "kafka:" (default "" (get $destinations .).location) }}
+{{- fail (printf "backup.destination is %s, but Kafka holds no backups" .) }}
+{{- end }}
 {{- range $key := list "enabled" "place" "volumeClaim" "secret" "keySecret" }}
 {{- if get $backup $key }}
 {{- fail (printf "backup.%s is for backup pods; unset it to use backup.destination" $key) }}
@@ -24,14 +27,16 @@
 {{- if not (hasKey $destinations $feed.destination) }}
 {{- fail (printf "feeds.%s.destination is %s, which is not in destinations" $name $feed.destination) }}
 {{- end }}
+{{- if hasPrefix "s3:" (default "" (get $destinations $feed.destination).location) }}
+{{- fail (printf "feeds.%s.destination is %s, but a bucket holds no feeds" $name $feed.destination) }}
+{{- end }}
 {{- if not (or $feed.tables (hasKey $feed "keys")) }}
 {{- fail (printf "feeds.%s needs tables or keys" $name) }}
 {{- end }}
 {{- $sql := "CREATE FEED FOR" }}
 {{- with $feed.tables }}{{ $sql = printf "%s TABLE %s" $sql (join ", " .) }}{{ end }}
 {{- if hasKey $feed "keys" }}{{ $sql = printf "%s KEYS '%s'" $sql (replace "'" "''" $feed.keys) }}{{ end }}
-{{- $sql = printf "%s TO \"%s\"" $sql $feed.destination }}
-{{- with $feed.path }}{{ $sql = printf "%s '%s'" $sql . }}{{ end }}
+{{- $sql = printf "%s TO \"%s\" '%s'" $sql $feed.destination $feed.path }}
 {{- with list (and $feed.initialScan "initial_scan") (and $feed.before "before") | compact }}
 {{- $sql = printf "%s WITH (%s)" $sql (join ", " .) }}
 {{- end }}

@@ -1,5 +1,8 @@
 package io.halcyon.router.health;
 
+import io.halcyon.router.history.RecordedBackups;
+import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.failure.Failure;
@@ -63,6 +66,52 @@ class HealthChecksTest {
         .singleElement()
         .returns(Severity.NOTICE, Finding::severity)
         .returns("the newest backup is 27 h 0 min old", Finding::what);
+  }
+
+  private static BackupRecord.Builder taken(String place, Duration age) {
+    return BackupRecord.newBuilder()
+        .setPlace(place)
+        .setTimestamp(HlcTimestamp.packMillis(NOW - age.toMillis()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, 5, true, ",
+    "1, 7, true, WARNING",
+    "60, 119, true, ",
+    "60, 121, true, WARNING",
+    "10080, 10199, true, ",
+    "10080, 10201, true, WARNING",
+    "60, 121, false, ",
+    "60, 1561, false, NOTICE"
+  })
+  void aRecurringBackupIsJudgedByItsOwnIntervalUntilItIsRetired(
+      int everyMinutes, int ageMinutes, boolean protects, @Nullable Severity severity) {
+    var history =
+        HistoryState.newBuilder()
+            .addBackups(
+                taken("/b", Duration.ofMinutes(ageMinutes)).setIntervalMillis(everyMinutes * 60_000L));
+    if (protects) {
+      history.addProtectionsBuilder().setName("backup /b");
+    }
+
+    assertThat(BackupFindings.of(history.build(), NOW, Audience.OPERATOR).stream().map(Finding::severity))
+        .containsExactlyElementsOf(Stream.ofNullable(severity).toList());
+    assertThat(new RecordedBackups(history.build(), NOW).overdue()).hasSize(severity == null ? 0 : 1);
+  }
+
+  @Test
+  void aBackupOfOneDatabaseHidesNeitherAMissingNorAnOldOne() {
+    var history =
+        HistoryState.newBuilder().addBackups(taken("/one", Duration.ZERO).setPartial(true));
+    assertThat(BackupFindings.of(history.build(), NOW, Audience.OPERATOR))
+        .extracting(Finding::what)
+        .containsExactly("no backup of the whole cluster is recorded");
+
+    history.addBackups(taken("/all", Duration.ofHours(30)));
+    assertThat(BackupFindings.of(history.build(), NOW, Audience.OPERATOR))
+        .extracting(Finding::what)
+        .containsExactly("the newest backup is 30 h 0 min old");
   }
 
   @ParameterizedTest
