@@ -64,7 +64,7 @@ class JobMonitoringIT {
     return PrometheusText.of(cluster.routerHttpAddress()).value("halcyon_router_" + name);
   }
 
-  private static void awaitGauge(String name, DoublePredicate wanted) {
+  private static void awaitGauge(String name, DoublePredicate wanted) throws Exception {
     var _ = Eventually.matches(name, () -> gauge(name), wanted::test);
   }
 
@@ -117,7 +117,7 @@ class JobMonitoringIT {
   }
 
   @Test
-  void aFailingScheduleIsReportedUntilARunSucceeds() throws IOException {
+  void aFailingScheduleIsReportedUntilARunSucceeds() throws Exception {
     sql("CREATE EXTENSION pg_cron");
     sql("SELECT cron.schedule('<img src=x>', '1 second', 'TABLE later')");
     awaitGauge("schedules_failing", count -> count == 1);
