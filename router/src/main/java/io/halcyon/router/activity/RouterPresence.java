@@ -49,7 +49,8 @@ public final class RouterPresence {
 
   /// Records the routers that the nodes report, unless a later report has been recorded.
   public synchronized void observe(List<RouterStatus> found, long atMillis) {
-    if (atMillis < observedMillis) {
+    // A greater difference is a clock that was set back.
+    if (atMillis < observedMillis && observedMillis - atMillis < OVERLAP_MILLIS) {
       return;
     }
     boolean first = observedMillis == 0;

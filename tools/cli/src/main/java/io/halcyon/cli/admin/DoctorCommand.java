@@ -30,7 +30,8 @@ import picocli.CommandLine.Mixin;
     header = "Checks the cluster's health and suggests a fix for each problem.",
     description = {
       "Exit code 0 if nothing is urgent, 1 if a problem is critical, one more failure"
-          + " could cause an outage or data loss, or a session has waited 30 s for a row or table lock."
+          + " could cause an outage or data loss, a backup, feed or schedule is"
+          + " failing, or a session has waited 30 s for a row or table lock."
     },
     footerHeading = "%nExamples:%n",
     footer = {

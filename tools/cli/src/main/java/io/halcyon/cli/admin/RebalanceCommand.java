@@ -194,7 +194,8 @@ final class RebalanceCommand implements Runnable {
       header = "Reverts the data move between shards that is in progress.",
       description = {
         "A shard that was being added is removed; one that was being removed stays.",
-        "It runs even if rebalancing is paused; a later pause stops it."
+        "It runs even if rebalancing is paused; a later pause stops it.",
+        "Repeating it only continues the undo. A command that waits for the move exits with 1."
       })
   static final class Undo implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
