@@ -1,9 +1,9 @@
 package io.halcyon.router;
 
-import io.halcyon.router.health.JobStatus;
 import io.halcyon.router.activity.CarrierScheduler;
 import io.halcyon.router.admin.ClusterSummary;
 import io.halcyon.router.console.SqlReports;
+import io.halcyon.router.health.JobStatus;
 import io.halcyon.router.health.RecentStatus;
 import io.halcyon.router.health.ReplicationStatus;
 import io.halcyon.router.health.ReplicationStatus.Slot;

@@ -1,10 +1,10 @@
 package io.halcyon.router.console;
 
-import io.halcyon.router.health.ErrorNames;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.router.activity.Redaction;
+import io.halcyon.router.health.ErrorNames;
 import io.halcyon.router.health.ReplicationStatus;
 import io.halcyon.router.sql.SqlServices;
 import io.halcyon.router.sql.SystemQueries;

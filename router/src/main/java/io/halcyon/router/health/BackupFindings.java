@@ -1,17 +1,15 @@
 package io.halcyon.router.health;
 
-import io.halcyon.router.history.RecordedBackups;
-import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.proto.v1.BackupRecord;
 import io.halcyon.proto.v1.HistoryState;
 import io.halcyon.router.admin.Finding;
+import io.halcyon.router.history.RecordedBackups;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 
-/// Finds backups that are missing or have fallen behind, whatever the cause: a full disk, a failing object store
-/// or a process that has stopped. The limits are those of the alerts. Pure.
+/// Finds backups that are missing or have fallen behind, whatever the cause: a full disk, a failing
+/// object store or a process that has stopped. The limits are those of the alerts. Pure.
 final class BackupFindings {
   private static final Duration LAG_MAX = Duration.ofMinutes(2);
 
@@ -41,7 +39,9 @@ final class BackupFindings {
             new Finding(
                 Finding.Severity.WARNING,
                 name(backup, audience),
-                what + ", but one is due every " + text(Duration.ofMillis(backup.getIntervalMillis())),
+                what
+                    + ", but one is due every "
+                    + text(Duration.ofMillis(backup.getIntervalMillis())),
                 "SHOW JOBS says whether its job is paused, failing or slow; CANCEL JOB retires it"));
       } else if (!lagging.contains(backup)) {
         findings.add(

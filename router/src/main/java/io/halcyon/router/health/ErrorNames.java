@@ -4,8 +4,8 @@ import io.halcyon.sql.type.CatalogResource;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// Says in words what a SQLSTATE means. Reports show that in place of an error's message,
-/// which can quote a row. Stateless.
+/// Says in words what a SQLSTATE means. Reports show that in place of an error's message, which can
+/// quote a row. Stateless.
 public final class ErrorNames {
   /// Classes whose condition names say little to an operator.
   private static final Map<String, String> CLASSES =

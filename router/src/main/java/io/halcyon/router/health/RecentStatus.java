@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads a status from system views on demand for gauges, which must answer while SQL is unavailable.
-/// Thread-safe.
+/// Reads a status from system views on demand for gauges, which must answer while SQL is
+/// unavailable. Thread-safe.
 public final class RecentStatus<T> {
   private static final Logger log = LoggerFactory.getLogger(RecentStatus.class);
   private static final long LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -28,8 +28,7 @@ public final class RecentStatus<T> {
 
   /// @param inUse whether there is anything to read; must not block
   /// @param none the status while there is nothing to read
-  public RecentStatus(
-      BooleanSupplier inUse, T none, Supplier<T> read, PhysicalClock clock) {
+  public RecentStatus(BooleanSupplier inUse, T none, Supplier<T> read, PhysicalClock clock) {
     this.inUse = inUse;
     this.none = none;
     this.read = read;

@@ -1,14 +1,12 @@
 package io.halcyon.router.history;
 
-import java.util.stream.Stream;
-import java.time.Duration;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
-import io.halcyon.proto.v1.BackupRecord;
 import io.halcyon.proto.v1.HistoryProtection;
 import io.halcyon.proto.v1.HistoryState;
-import java.util.function.Predicate;
+import java.time.Duration;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Computes the gauges of protections, backups and erasures. A gauge is 0 if it has nothing to
 /// measure. Thread-safe.

@@ -29,13 +29,16 @@ public record RecordedBackups(HistoryState history, long nowMillis) {
 
   /// Returns the continuous backups that have not been retired.
   public List<BackupRecord> continuous() {
-    return history.getBackupsList().stream().filter(backup -> backup.getContinuous() && isActive(backup)).toList();
+    return history.getBackupsList().stream()
+        .filter(backup -> backup.getContinuous() && isActive(backup))
+        .toList();
   }
 
   /// Returns the recurring backups that are overdue. Unless one of them covers the whole cluster,
   /// that includes the newest backup once a daily one would be.
   public List<BackupRecord> overdue() {
-    List<BackupRecord> recurring = history.getBackupsList().stream().filter(this::isScheduled).toList();
+    List<BackupRecord> recurring =
+        history.getBackupsList().stream().filter(this::isScheduled).toList();
     boolean covered = recurring.stream().anyMatch(backup -> !backup.getPartial());
     return Stream.concat(recurring.stream(), covered ? Stream.empty() : newest().stream())
         .filter(backup -> overdueBy(backup).isPositive())

@@ -1,8 +1,5 @@
 package io.halcyon.router.health;
 
-import io.halcyon.router.history.RecordedBackups;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.failure.Failure;
@@ -14,9 +11,12 @@ import io.halcyon.proto.v1.HistoryProtection;
 import io.halcyon.proto.v1.HistoryState;
 import io.halcyon.router.admin.Finding;
 import io.halcyon.router.admin.Finding.Severity;
+import io.halcyon.router.history.RecordedBackups;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -90,14 +90,18 @@ class HealthChecksTest {
     var history =
         HistoryState.newBuilder()
             .addBackups(
-                taken("/b", Duration.ofMinutes(ageMinutes)).setIntervalMillis(everyMinutes * 60_000L));
+                taken("/b", Duration.ofMinutes(ageMinutes))
+                    .setIntervalMillis(everyMinutes * 60_000L));
     if (protects) {
       history.addProtectionsBuilder().setName("backup /b");
     }
 
-    assertThat(BackupFindings.of(history.build(), NOW, Audience.OPERATOR).stream().map(Finding::severity))
+    assertThat(
+            BackupFindings.of(history.build(), NOW, Audience.OPERATOR).stream()
+                .map(Finding::severity))
         .containsExactlyElementsOf(Stream.ofNullable(severity).toList());
-    assertThat(new RecordedBackups(history.build(), NOW).overdue()).hasSize(severity == null ? 0 : 1);
+    assertThat(new RecordedBackups(history.build(), NOW).overdue())
+        .hasSize(severity == null ? 0 : 1);
   }
 
   @Test

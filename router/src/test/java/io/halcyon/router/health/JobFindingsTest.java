@@ -28,7 +28,13 @@ class JobFindingsTest {
     "backup, failed, secret, 1561, NOTICE, 0, 0"
   })
   void findingsAndGaugesAgree(
-      String kind, String state, String error, int minutes, @Nullable Severity severity, int failing, int feedLag) {
+      String kind,
+      String state,
+      String error,
+      int minutes,
+      @Nullable Severity severity,
+      int failing,
+      int feedLag) {
     Duration time = Duration.ofMinutes(minutes);
     var status =
         new JobStatus(List.of(new Job(7, kind, "secret", state, error, time, time)), List.of());

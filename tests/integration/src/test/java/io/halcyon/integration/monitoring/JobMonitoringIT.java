@@ -77,9 +77,12 @@ class JobMonitoringIT {
     assertThatThrownBy(() -> sql("BACKUP TO files 'blocked/one'")).isInstanceOf(SqlException.class);
     awaitGauge("backup_jobs_failing", count -> count == 1);
     Run doctor = halcyon("doctor");
-    assertThat(doctor.out()).containsPattern("warning +backup job \\d+ to files/blocked/one: it has failed: ");
+    assertThat(doctor.out())
+        .containsPattern("warning +backup job \\d+ to files/blocked/one: it has failed: ");
     assertThat(doctor.code()).isOne();
-    browser.awaitMatch("job-list", "backup failed [a-z ]+ \\(\\w{5}\\); SHOW JOBS has the message files/blocked/one");
+    browser.awaitMatch(
+        "job-list",
+        "backup failed [a-z ]+ \\(\\w{5}\\); SHOW JOBS has the message files/blocked/one");
 
     Files.delete(obstacle);
     sql("BACKUP TO files 'blocked/one'");
@@ -91,7 +94,8 @@ class JobMonitoringIT {
 
   @Test
   void aBlockedFeedLagsEvenOnARouterThatNeverRanIt() throws Exception {
-    String feed = "CREATE FEED FOR TABLE orders TO files 'feed' WITH (resolved = '50ms', file_time = '50ms')";
+    String feed =
+        "CREATE FEED FOR TABLE orders TO files 'feed' WITH (resolved = '50ms', file_time = '50ms')";
     int job = cluster.client().sql().query(feed).getFirst().getInt("job_id");
     browser.awaitMatch("job-list", job + " feed running files/feed .* behind");
     Eventually.holds("the feed's folder", () -> Files.exists(files.resolve("feed/position.json")));
@@ -122,7 +126,8 @@ class JobMonitoringIT {
     sql("SELECT cron.schedule('<img src=x>', '1 second', 'TABLE later')");
     awaitGauge("schedules_failing", count -> count == 1);
     assertThat(halcyon("doctor").out())
-        .containsPattern("\\(<img src=x>\\) in database halcyon: its last .* undefined table \\(42P01\\)");
+        .containsPattern(
+            "\\(<img src=x>\\) in database halcyon: its last .* undefined table \\(42P01\\)");
     browser.awaitMatch("schedule-list", "<img src=x> .* did not succeed undefined table");
     browser.screenshots();
 
