@@ -16,7 +16,8 @@ class BucketAccessTest {
       throws Exception {
     Path file = secrets.resolve("credentials");
     List<String> signatures = new CopyOnWriteArrayList<>();
-    try (FaultyBucket bucket = new FaultyBucket(objects)) {
+    FaultyBucket bucket = new FaultyBucket(objects);
+    try {
       bucket.behave(request -> {
         signatures.add(request.uri().getPath() + " " + request.headers().get("authorization"));
         return bucket.forward(request);
@@ -24,11 +25,17 @@ class BucketAccessTest {
       URI endpoint = URI.create(System.getProperty("aws.endpointUrl"));
       try (Stores stores = new Stores(new BucketAccess(endpoint, "eu-north-1", file))) {
         for (String id : List.of("first", "second")) {
-          Files.writeString(file, "[default]\naws_access_key_id = %s\naws_secret_access_key = hush\n".formatted(id));
+          Files.writeString(
+              file,
+              "[default]\naws_access_key_id = %s\naws_secret_access_key = hush\n".formatted(id));
           stores.at("s3://backups/a").write(id, new byte[1]);
-          assertThat(signatures.getLast()).startsWith("/backups/a/" + id).contains("Credential=" + id + "/", "/eu-north-1/");
+          assertThat(signatures.getLast())
+              .startsWith("/backups/a/" + id)
+              .contains("Credential=" + id + "/", "/eu-north-1/");
         }
       }
+    } finally {
+      bucket.stop();
     }
   }
 }
