@@ -93,6 +93,7 @@ final class LevelFifteen {
     if (SystemClock.INSTANCE.wallMillis() - writtenMillis < Duration.ofDays(7).toMillis()) {
       assertThat(routerView(cluster).getHistory().getProtectionsList())
           .extracting(HistoryProtection::getName)
+          .filteredOn(name -> !name.matches("(feed|backup) job .*")) // see LevelTwentyTwo
           .containsExactly(PROTECTION);
     }
   }

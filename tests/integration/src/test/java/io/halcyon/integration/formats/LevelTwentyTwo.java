@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlOptions;
+import io.halcyon.core.testing.Eventually;
+import java.time.Duration;
+import java.util.List;
 
 /// What format level 22 adds to the archives of {@link RecordedFormatIT}: the collation `C` that
-/// knows only ASCII letters, stored SQL with ids, the comment of a view's column, and the settings
-/// of an index.
+/// knows only ASCII letters, stored SQL with ids, the comment of a view's column, the settings of
+/// an index, a template, a schedule, and jobs at a destination.
 final class LevelTwentyTwo {
   private static final SqlOptions DATABASE = SqlOptions.DEFAULT.in("twenty_two");
 
@@ -39,6 +42,40 @@ final class LevelTwentyTwo {
             ALTER FUNCTION twice RENAME TO doubled;
             CREATE FUNCTION twice(n int) RETURNS bigint RETURN 100
             """);
+    cluster.update("CREATE DATABASE twenty_two_template IS_TEMPLATE true");
+    cluster
+        .with(DATABASE)
+        .update("CREATE EXTENSION pg_cron; SELECT cron.schedule('never', '0 0 30 2 *', 'TABLE t')");
+  }
+
+  /// Leaves paused jobs, because the record of a finished one expires. The router must have the
+  /// destination `vault`.
+  static void writeJobs(SqlClient cluster) {
+    SqlClient sql = cluster.with(DATABASE);
+    sql.update(
+        """
+        CREATE ROLE archivist IN ROLE pg_start_backup;
+        GRANT USAGE ON DESTINATION vault TO archivist
+        """);
+    for (String statement :
+        List.of(
+            "CREATE FEED FOR TABLE t TO vault 'feed'",
+            "BACKUP TO vault 'backup' WITH (detached, rate = '64KiB')")) {
+      sql.update("PAUSE JOB " + sql.query(statement).getFirst().getInt("job_id"));
+    }
+  }
+
+  static void readJobs(SqlClient cluster) {
+    assertThat(
+            cluster.query(
+                """
+                SELECT concat_ws(' ', kind, target, status) FROM halcyon_jobs WHERE target ^@ 'vault'
+                UNION ALL SELECT concat_ws(' ', grantee, destination, pg_has_role(grantee, 'pg_start_backup', 'usage'))
+                FROM halcyon_destination_privileges
+                """))
+        .extracting(row -> row.getString(0))
+        .containsExactlyInAnyOrder(
+            "feed vault/feed paused", "backup vault/backup paused", "archivist vault t");
   }
 
   static void read(SqlClient cluster) {
@@ -55,5 +92,13 @@ final class LevelTwentyTwo {
         .containsExactly("2 2 happy", "4 2 happy");
     assertThat(sql.query("SELECT col_description('w'::regclass, 2)").getFirst().getString(0))
         .isEqualTo("second");
+    assertThat(sql.query("SELECT datname FROM pg_database WHERE datistemplate"))
+        .extracting(row -> row.getString(0))
+        .containsExactly("twenty_two_template");
+    // The scheduler lists a schedule only in the database that it was created in.
+    Eventually.holds(
+        "the schedule is active",
+        Duration.ofMinutes(2),
+        () -> !sql.query("SELECT FROM halcyon_schedules WHERE jobname = 'never'").isEmpty());
   }
 }

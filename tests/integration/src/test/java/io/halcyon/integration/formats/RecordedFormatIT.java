@@ -12,6 +12,7 @@ import io.halcyon.core.version.Finalization;
 import io.halcyon.integration.Erasures;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.FinalizeUpgradeRequest;
+import io.halcyon.router.destination.DestinationsConfig;
 import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.testkit.ClusterBuilder;
 import io.halcyon.testkit.EmbeddedCluster;
@@ -22,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
@@ -168,6 +170,9 @@ class RecordedFormatIT {
           }
           return level >= version || completes;
         };
+    if (level >= 22) {
+      LevelTwentyTwo.readJobs(sql);
+    }
     if (has.test(22, () -> LevelTwentyTwo.write(sql))) {
       LevelTwentyTwo.read(sql);
     }
@@ -237,8 +242,13 @@ class RecordedFormatIT {
   @EnabledIfSystemProperty(named = "halcyon.record.format", matches = ".+")
   void record() throws IOException {
     AtomicBoolean eager = new AtomicBoolean(true);
+    Path vault = Files.createDirectory(directory.resolve("vault"));
+    var destinations = DestinationsConfig.of(Map.of("vault", vault.toString()));
     try (EmbeddedCluster cluster =
-        builder().routerSettings(router -> LevelTwenty.spreading(router, eager.get())).start()) {
+        builder()
+            .routerSettings(
+                router -> LevelTwenty.spreading(router, eager.get()).withDestinations(destinations))
+            .start()) {
       // The erasure runs first, because it empties the Raft logs.
       Erasures.erase(cluster);
       LevelTwenty.writeAutomaticMoves(cluster.client().sql());
@@ -247,6 +257,7 @@ class RecordedFormatIT {
       cluster.startRouter();
       cluster.awaitReady(PATIENCE);
       write(cluster);
+      LevelTwentyTwo.writeJobs(cluster.client().sql());
       cluster.node(1).kill();
     }
     pack(Path.of(Objects.requireNonNull(System.getProperty("halcyon.record.format"))));
