@@ -291,8 +291,7 @@ public final class DdlExecutor {
     };
   }
 
-  /// Executes `VACUUM`. Garbage collection runs continuously, so this only checks that the tables
-  /// exist.
+  /// A router of the previous release would drop these privileges with its next change of the role.
   private String changeRoles(RoleStatement statement) {
     String tag = new RoleChanges(editor.transaction(), editor.session()).run(statement);
     if (!editor.storage().isFinalized()) {
@@ -306,6 +305,8 @@ public final class DdlExecutor {
     return tag;
   }
 
+  /// Executes `VACUUM`. Garbage collection runs continuously, so this only checks that the tables
+  /// exist.
   private String vacuum(MaintenanceStatement.Vacuum vacuum) {
     for (MaintenanceStatement.Relation relation : vacuum.relations()) {
       if (!ObjectLookup.isSystemTable(editor.view(), relation.name())) {

@@ -67,7 +67,7 @@ public sealed interface Schedule {
               || (days.has(LAST_DAY) && day.getDayOfMonth() == day.lengthOfMonth());
       boolean ofWeek = weekdays.has(day.getDayOfWeek().getValue() % 7);
       return months.has(day.getMonthValue())
-          && (days.wildcard() || weekdays.wildcard() ? ofMonth && ofWeek : ofMonth || ofWeek);
+          && ((days.wildcard() || weekdays.wildcard()) ? ofMonth && ofWeek : ofMonth || ofWeek);
     }
 
     /// Local times are not in the order of their instants while an hour repeats, so it takes the
