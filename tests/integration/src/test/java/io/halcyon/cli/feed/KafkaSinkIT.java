@@ -214,8 +214,12 @@ class KafkaSinkIT {
       Eventually.holds(
           "the scan", () -> !sql.query("SELECT FROM halcyon_jobs WHERE rows_done = 1").isEmpty());
       sql.update("INSERT INTO jobbed VALUES (2)");
-      kafka.restart();
-      sql.update("INSERT INTO jobbed VALUES (3)");
+      kafka.close();
+      try {
+        sql.update("INSERT INTO jobbed VALUES (3)");
+      } finally {
+        kafka.restart();
+      }
       own.stopRouter();
       own.startRouter();
       own.awaitReady(Duration.ofMinutes(1));
