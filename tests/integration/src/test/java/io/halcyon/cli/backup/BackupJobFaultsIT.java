@@ -41,6 +41,13 @@ class BackupJobFaultsIT {
     }
   }
 
+  /// Includes the bytes of steps that were lost.
+  private static double exported(JobCluster cluster) throws Exception {
+    return cluster.counters("halcyon_router_backup_exported_bytes_total").stream()
+        .mapToDouble(Double::doubleValue)
+        .sum();
+  }
+
   @Test
   void aBackupOutlastsItsOwnerAndThirtySplitsWithoutRewinding() throws Exception {
     try (JobCluster cluster = start(2)) {
@@ -60,7 +67,7 @@ class BackupJobFaultsIT {
           owner.cut();
         }
         // On a slow machine the backup would end before the splits do.
-        if (Long.parseLong(cluster.job(id, "bytes_done")) > 3_500_000) {
+        if (exported(cluster) > 2_500_000) {
           cluster.sql("PAUSE JOB " + id);
         }
         var _ = cluster.embedded().splitShard(1 + split % (2 + split / 2));
@@ -72,13 +79,8 @@ class BackupJobFaultsIT {
       cluster.await(id, "succeeded");
 
       Manifest manifest = manifest("b");
-      double exported =
-          cluster.counters("halcyon_router_backup_exported_bytes_total").stream()
-              .mapToDouble(Double::doubleValue)
-              .sum();
-      assertThat(exported / manifest.recordBytes()).isGreaterThanOrEqualTo(1).isLessThan(1.2);
-      System.out.println(
-          "RATIO " + exported / manifest.recordBytes() + " files " + manifest.files().size());
+      double ratio = exported(cluster) / manifest.recordBytes();
+      assertThat(ratio).isGreaterThanOrEqualTo(1).isLessThan(1.2);
       cluster.sql("RESTORE TABLE t FROM vault 'b' WITH (new_name = 'copy')");
       assertThat(cluster.digest("copy")).isEqualTo(before);
       assertThat(cluster.protections()).isEmpty();
