@@ -13,7 +13,6 @@ import io.halcyon.backup.parts.Task;
 import io.halcyon.backup.parts.TokenExports;
 import io.halcyon.backup.rpc.Exports;
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.sql.plpgsql.Step;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collections;

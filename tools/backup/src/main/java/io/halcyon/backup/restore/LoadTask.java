@@ -8,7 +8,6 @@ import io.halcyon.backup.parts.Task;
 import io.halcyon.backup.rpc.Loads;
 import io.halcyon.core.backup.RecordReader;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.plpgsql.Step;
 import java.io.IOException;
 import java.util.List;
 

@@ -9,7 +9,6 @@ import io.halcyon.backup.parts.Part;
 import io.halcyon.backup.parts.Task;
 import io.halcyon.backup.rpc.Loads;
 import io.halcyon.core.key.Hashes;
-import io.halcyon.sql.plpgsql.Step;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

@@ -7,7 +7,6 @@ import io.halcyon.backup.format.RecordFileReader;
 import io.halcyon.backup.parts.Execution;
 import io.halcyon.backup.parts.Part;
 import io.halcyon.backup.parts.Task;
-import io.halcyon.sql.plpgsql.Step;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
