@@ -326,6 +326,13 @@ final class Session implements AutoCloseable {
     return loops.inLoop();
   }
 
+  /// @throws IllegalStateException on the event loop, where waiting would deadlock
+  void requireMayBlock() {
+    if (inLoop()) {
+      throw new IllegalStateException("a blocking call on the client's event loop");
+    }
+  }
+
   long nowNanos() {
     return SystemClock.INSTANCE.monotonicNanos();
   }

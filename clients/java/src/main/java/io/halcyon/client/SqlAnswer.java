@@ -30,6 +30,7 @@ final class SqlAnswer {
   /// The value of [SqlSession#commits] when the request was sent.
   private final long commitsBefore;
 
+  private boolean functionWrites;
   private boolean abandoned;
   private boolean over;
 
@@ -70,6 +71,7 @@ final class SqlAnswer {
           // After the deadline, do not permit the write: the request has been canceled.
           if (!timedOut) {
             mayChange = true;
+            functionWrites = true;
             send(SqlRequest.newBuilder().setMayWrite(response.getMayWrite()));
           }
         }
@@ -206,6 +208,18 @@ final class SqlAnswer {
     // write.
     stream.offer(
         SqlRequest.newBuilder().setId(id).setCancel(SqlCancel.newBuilder().setOf(id)).build());
+  }
+
+  /// Ends a request whose result the application no longer reads. A query is canceled. Anything
+  /// else runs to its end, because canceling it would lose its effects in silence.
+  ///
+  /// @throws SqlException if the latter fails
+  void close() {
+    if (!over && (functionWrites || !SqlText.hasOnlyQueries(sql))) {
+      new SqlResult(this).finish();
+    } else {
+      abandon();
+    }
   }
 
   /// Cancels an unfinished request and discards its remaining responses.

@@ -55,6 +55,7 @@ final class SqlCall<T> {
   }
 
   T run() {
+    session.requireMayBlock();
     return session.observers().run(CallObservers.Kind.SQL, () -> run(enqueue(until)));
   }
 

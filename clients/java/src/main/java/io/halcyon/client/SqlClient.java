@@ -104,6 +104,7 @@ public final class SqlClient {
   }
 
   private SqlSession open(SqlConnector through, SqlDeadline ofCalls) {
+    session.requireMayBlock();
     SqlSession opened = pool.openDedicated(through, afterTimeout());
     opened.deadline(ofCalls);
     return opened;
@@ -164,9 +165,7 @@ public final class SqlClient {
   }
 
   private <T> T awaitUnary(Supplier<CompletableFuture<T>> call) {
-    if (session.inLoop()) {
-      throw new IllegalStateException("a blocking call on the client's event loop");
-    }
+    session.requireMayBlock();
     return AsyncClient.await(session, call.get());
   }
 
@@ -258,8 +257,9 @@ public final class SqlClient {
   /// `SqlException` propagate. If the body throws any other exception, the client rolls back and
   /// rethrows it.
   ///
-  /// Closing a result before its end cancels the statement, which fails the transaction (57014). A
-  /// body that ends the transaction itself is not retried.
+  /// Closing a query's result before its end cancels it, which fails the transaction (57014). A
+  /// body that ends the transaction itself is not retried. The session cannot be used after the
+  /// body.
   ///
   /// @return the body's result in the attempt that committed
   /// @throws HalcyonException with `Ambiguous` if the connection broke during the commit, or if the

@@ -93,8 +93,8 @@ public final class SqlListener implements AutoCloseable {
 
   /// Like [#next], with an empty result after the timeout.
   public Optional<ListenEvent> poll(Duration timeout) {
-    if (session.inLoop() && timeout.compareTo(Duration.ZERO) > 0) {
-      throw new IllegalStateException("a blocking call on the client's event loop");
+    if (timeout.compareTo(Duration.ZERO) > 0) {
+      session.requireMayBlock();
     }
     lock.lock();
     try {

@@ -427,10 +427,12 @@ final class SqlPool {
   }
 
   /// Rolls back what the caller has left open, and keeps the session if it can be reset.
-  void putBack(SqlSession taken) {
+  void putBack(SqlSession used) {
+    SqlSession taken = used;
     boolean reset = false;
     try {
       if (!taken.isClosed()) {
+        taken = used.handBack();
         taken.beginReset();
         reset = true;
       }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// Every method may throw {@link SqlException} if the statement fails, and {@link HalcyonException}
-/// if the session breaks. Only the session's thread may use a result. Closing it early cancels the
-/// running statement.
+/// if the session breaks. Only the session's thread may use a result. Closing it early cancels a
+/// query, and waits for any other statement.
 public final class SqlResult implements Iterable<SqlRow>, AutoCloseable {
   private final SqlAnswer answer;
   private @Nullable List<SqlColumn> columns;
@@ -159,10 +159,12 @@ public final class SqlResult implements Iterable<SqlRow>, AutoCloseable {
     }
   }
 
-  /// Cancels the statement that is still running, if any. Statements that have already committed
-  /// are not undone.
+  /// Cancels the queries that are still running, if any. If the string has other statements, such
+  /// as an `INSERT`, waits for all of them instead.
+  ///
+  /// @throws SqlException if one of those fails
   @Override
   public void close() {
-    answer.abandon();
+    answer.close();
   }
 }

@@ -1,11 +1,8 @@
 package io.halcyon.client;
 
-import com.google.protobuf.ByteString;
 import io.halcyon.client.rpc.SqlStream;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.proto.v1.SqlCopyData;
-import io.halcyon.proto.v1.SqlCopyEnd;
 import io.halcyon.proto.v1.SqlDescribe;
 import io.halcyon.proto.v1.SqlDescription;
 import io.halcyon.proto.v1.SqlEnd;
@@ -42,8 +39,6 @@ import org.jspecify.annotations.Nullable;
 /// A timeout that was set explicitly on the client is the deadline of each call, as [SqlClient]
 /// describes. For a [SqlResult], it applies to each wait for more rows.
 public final class SqlSession implements AutoCloseable {
-  private static final int COPY_BYTES = 64 << 10;
-
   /// The transaction status of a session.
   public enum Transaction {
     /// No transaction is open. Each SQL string runs in autocommit mode.
@@ -57,7 +52,7 @@ public final class SqlSession implements AutoCloseable {
   private final SqlStream stream;
   private final SqlOptions options;
   private final Supplier<String> traceparent;
-  private final Map<String, String> settings = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+  private final Map<String, String> settings;
 
   /// The notifications that arrived before the end of a request.
   private final Deque<SqlNotification> notifications = new ArrayDeque<>(0);
@@ -71,6 +66,9 @@ public final class SqlSession implements AutoCloseable {
   private boolean resetAfterNext;
   private boolean routerSupportsBegin;
 
+  /// Whether the stream has passed to another object; see [#handBack].
+  private volatile boolean returned;
+
   /// Whether the status is `OPEN`, but the router has not confirmed the `BEGIN` yet.
   private boolean beginPending;
 
@@ -81,6 +79,15 @@ public final class SqlSession implements AutoCloseable {
   private @Nullable SqlErrorDetail failure;
 
   SqlSession(SqlStream stream, SqlOptions options, Supplier<String> traceparent) {
+    this(stream, options, traceparent, new TreeMap<>(String.CASE_INSENSITIVE_ORDER));
+  }
+
+  private SqlSession(
+      SqlStream stream,
+      SqlOptions options,
+      Supplier<String> traceparent,
+      Map<String, String> settings) {
+    this.settings = settings;
     this.traceparent = traceparent;
     this.stream = stream;
     this.options = options;
@@ -112,11 +119,26 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
+  /// Ends the use of this object, which the application may have kept, and returns one that
+  /// continues the session for the pool. Cancels what is still running.
+  SqlSession handBack() {
+    notices = ignored -> {};
+    abandonAnswer();
+    SqlSession next = new SqlSession(stream, options, traceparent, settings);
+    next.transaction = transaction;
+    next.failure = failure;
+    next.lastId = lastId;
+    next.deadline = deadline;
+    next.routerSupportsBegin = routerSupportsBegin;
+    next.beginPending = beginPending;
+    next.clean = clean;
+    returned = true;
+    return next;
+  }
+
   /// Rolls back an open transaction, and starts a reset unless the router has confirmed one.
   void beginReset() {
-    notices = ignored -> {};
     deadline = deadline.forCleanup();
-    abandonAnswer();
     if (transaction != Transaction.NONE) {
       resetAfterNext();
       update("ROLLBACK");
@@ -190,7 +212,7 @@ public final class SqlSession implements AutoCloseable {
     for (Object parameter : parameters) {
       execute.addParameters(SqlParameters.of(parameter));
     }
-    abandonAnswer();
+    closeAnswer();
     boolean mayChange = mayChange(sql);
     // Only the router knows whether a function in the query writes.
     execute.setAskBeforeWriting(!mayChange && transaction == Transaction.NONE);
@@ -235,7 +257,7 @@ public final class SqlSession implements AutoCloseable {
   }
 
   long[] batch(String sql, SqlBatch batch) {
-    abandonAnswer();
+    closeAnswer();
     SqlDeadline within = deadline.started();
     if (transaction != Transaction.NONE || batch.isEmpty()) {
       return batch.run(rows -> runEach(sql, rows, within));
@@ -298,38 +320,7 @@ public final class SqlSession implements AutoCloseable {
   /// @return the number of rows copied
   /// @throws IOException if reading `data` fails, in which case no rows are copied
   public long copyIn(String sql, InputStream data) throws IOException {
-    SqlAnswer answer = ask(request(sql), true, deadline.started());
-    String tag = "";
-    for (SqlResponse each = answer.next(); each != null; each = answer.next()) {
-      switch (each.getKindCase()) {
-        case COPY_IN -> feed(answer, data);
-        case DONE -> tag = each.getDone().getTag();
-        default -> throw notACopy(answer);
-      }
-    }
-    return count(tag);
-  }
-
-  private void feed(SqlAnswer answer, InputStream data) throws IOException {
-    byte[] buffer = new byte[COPY_BYTES];
-    boolean whole = false;
-    try {
-      for (int read = data.read(buffer); read >= 0; read = data.read(buffer)) {
-        // Stop sending if the router has already responded with an error.
-        if (stream.hasNext() || stream.hasEnded() || !answer.awaitCapacity()) {
-          return;
-        }
-        ByteString bytes = ByteString.copyFrom(buffer, 0, read);
-        answer.send(SqlRequest.newBuilder().setCopyData(SqlCopyData.newBuilder().setData(bytes)));
-      }
-      whole = true;
-    } finally {
-      if (!stream.hasEnded()) {
-        String failure = whole ? "" : "the client has given up";
-        answer.send(
-            SqlRequest.newBuilder().setCopyEnd(SqlCopyEnd.newBuilder().setFailure(failure)));
-      }
-    }
+    return new SqlCopy(ask(request(sql), true, deadline.started()), stream).in(data);
   }
 
   /// Runs a `COPY ... TO STDOUT`.
@@ -338,20 +329,7 @@ public final class SqlSession implements AutoCloseable {
   /// @return the number of rows copied
   /// @throws IOException if writing to `sink` fails
   public long copyOut(String sql, OutputStream sink) throws IOException {
-    SqlAnswer answer = ask(request(sql), true, deadline.started());
-    String tag = "";
-    try {
-      for (SqlResponse each = answer.next(); each != null; each = answer.next()) {
-        switch (each.getKindCase()) {
-          case COPY_OUT -> each.getCopyOut().getData().writeTo(sink);
-          case DONE -> tag = each.getDone().getTag();
-          default -> throw notACopy(answer);
-        }
-      }
-    } finally {
-      answer.abandon();
-    }
-    return count(tag);
+    return new SqlCopy(ask(request(sql), true, deadline.started()), stream).out(sink);
   }
 
   private SqlRequest.Builder request(String sql) {
@@ -362,15 +340,6 @@ public final class SqlSession implements AutoCloseable {
         .setResetSession(resetAfterNext);
     resetAfterNext = false;
     return request;
-  }
-
-  private static IllegalStateException notACopy(SqlAnswer answer) {
-    answer.abandon();
-    return new IllegalStateException("the statement is not a COPY in this direction");
-  }
-
-  private static long count(String tag) {
-    return tag.startsWith("COPY ") ? Long.parseLong(tag.substring("COPY ".length())) : 0;
   }
 
   /// Runs `LISTEN` statements, whose loss is not ambiguous.
@@ -434,13 +403,15 @@ public final class SqlSession implements AutoCloseable {
 
   /// Returns whether the session was closed or its connection broke.
   public boolean isClosed() {
-    return stream.hasEnded();
+    return returned || stream.hasEnded();
   }
 
   /// Closes the session. The router cancels the running statement and rolls back uncommitted work.
   @Override
   public void close() {
-    stream.close();
+    if (!returned) {
+      stream.close();
+    }
   }
 
   /// Closes an idle session, and waits until the router has ended it, for at most the timeout.
@@ -451,12 +422,22 @@ public final class SqlSession implements AutoCloseable {
   /// Commits and resets the session. If the transaction has failed, throws its error, because
   /// `COMMIT` would silently roll back.
   void commitAndReset() {
-    abandonAnswer();
+    closeAnswer();
     if (failure != null) {
       throw new SqlException(failure);
     }
     resetAfterNext();
     update("COMMIT");
+  }
+
+  private void closeAnswer() {
+    if (returned) {
+      throw new IllegalStateException("the session was used after its transact had ended");
+    }
+    SqlAnswer before = current;
+    if (before != null) {
+      before.close();
+    }
   }
 
   private void abandonAnswer() {
@@ -467,7 +448,7 @@ public final class SqlSession implements AutoCloseable {
   }
 
   private SqlAnswer ask(SqlRequest.Builder request, boolean mayChange, SqlDeadline within) {
-    abandonAnswer();
+    closeAnswer();
     within.requireTimeLeft();
     if (beginPending && request.hasExecute()) {
       request.getExecuteBuilder().setBegin(true);

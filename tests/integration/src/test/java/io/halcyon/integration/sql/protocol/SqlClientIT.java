@@ -105,6 +105,50 @@ class SqlClientIT {
   }
 
   @Test
+  void aWriteWhoseResultIsNotReadCompletes() {
+    sql.update("CREATE TABLE unread (id int PRIMARY KEY)");
+    try (SqlSession session = sql.open()) {
+      session.execute("INSERT INTO unread VALUES ($1)", 1).close();
+      session.execute("SELECT 1; INSERT INTO unread VALUES (2); SELECT pg_sleep(0.1)").close();
+      var _ = session.execute("WITH w AS (INSERT INTO unread VALUES (3)) SELECT pg_sleep(0.1)");
+      SqlResult duplicate = session.execute("INSERT INTO unread VALUES (1)");
+      assertThatThrownBy(duplicate::close).hasMessageContaining("duplicate key");
+      session.execute("WITH q AS (SELECT pg_sleep(600)) TABLE q;").close();
+    }
+    var _ = sql.transact(session -> session.execute("INSERT INTO unread VALUES (4)"));
+    assertThat(sql.query("SELECT id FROM unread ORDER BY id"))
+        .extracting(row -> row.getInt(0))
+        .containsExactly(1, 2, 3, 4);
+  }
+
+  @Test
+  void aSessionThatOutlivesItsTransactReachesNoOtherCaller() {
+    SqlSession escaped = sql.transact(session -> session);
+    sql.transact(session -> {
+      assertThatThrownBy(() -> escaped.update("SET application_name = 'escaped'"))
+          .isInstanceOf(IllegalStateException.class);
+      escaped.close();
+      assertThat(escaped.isClosed()).isTrue();
+      assertThat(session.isClosed()).isFalse();
+      return session.update("SELECT 1");
+    });
+  }
+
+  @Test
+  void aBlockingCallOnTheEventLoopFailsAtOnce() throws Exception {
+    try (SqlSession gate = sql.open()) {
+      gate.update("SELECT pg_advisory_lock(97)");
+      var nested =
+          sql.async()
+              .query(sql.newRequestId(), "SELECT pg_advisory_xact_lock(97)")
+              .thenApply(_ -> sql.query("SELECT 1"));
+      gate.update("SELECT pg_advisory_unlock(97)");
+      // A thread that waits for the stage itself could run it.
+      assertThatThrownBy(nested.copy()::get).hasRootCauseInstanceOf(IllegalStateException.class);
+    }
+  }
+
+  @Test
   void aStatementIsCancelledAndTheSessionGoesOn() throws Exception {
     try (SqlSession session = sql.open();
         ExecutorService others = Executors.newSingleThreadExecutor()) {
