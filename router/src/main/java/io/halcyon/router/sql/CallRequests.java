@@ -94,7 +94,7 @@ final class CallRequests {
   }
 
   /// Covers the whole request. Clients may encode its settings in any order.
-  static RequestFingerprint fingerprint(SqlExecuteRequest request, String role) {
+  static RequestFingerprint fingerprint(SqlExecuteRequest request, long role) {
     byte[] content = new byte[request.getSerializedSize()];
     CodedOutputStream sorted = CodedOutputStream.newInstance(content);
     sorted.useDeterministicSerialization();
@@ -103,7 +103,6 @@ final class CallRequests {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return RequestFingerprint.of(
-        RequestFingerprint.role(role), RequestFingerprint.Kind.SQL, content);
+    return RequestFingerprint.of(role, RequestFingerprint.Kind.SQL, content);
   }
 }

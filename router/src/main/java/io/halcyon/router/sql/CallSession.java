@@ -1,7 +1,9 @@
 package io.halcyon.router.sql;
 
+import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.router.access.Caller;
 import io.halcyon.sql.auth.login.SessionStartup;
+import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.context.ClientConnection;
 import io.halcyon.sql.session.SqlSession;
 import java.net.InetSocketAddress;
@@ -25,6 +27,7 @@ final class CallSession {
 
   private final Key key;
   private final long catalogVersion;
+  private final long role;
   private final SqlSession session;
   private final RequestExecutor executor;
   private final Map<String, StatementKind> kinds = new LinkedHashMap<>(16, 0.75f, true);
@@ -33,6 +36,9 @@ final class CallSession {
   CallSession(SqlServices services, Key key, SessionStartup startup, int sessionsMax) {
     this.key = key;
     this.catalogVersion = startup.catalog().version();
+    String user = key.caller().name();
+    RoleDescriptor stored = startup.catalog().role(user);
+    this.role = RequestFingerprint.role((stored == null ? 0 : stored.id()) + "/" + user);
     this.session =
         services.unlisted(
             startup,
@@ -51,6 +57,11 @@ final class CallSession {
   /// Returns the version of the catalog against which the session was admitted.
   long catalogVersion() {
     return catalogVersion;
+  }
+
+  /// Returns the caller's part of a request's fingerprint. A later role of that name has another.
+  long role() {
+    return role;
   }
 
   SqlSession session() {

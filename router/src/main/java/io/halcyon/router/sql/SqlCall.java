@@ -171,8 +171,7 @@ public final class SqlCall implements OpenSession.Control {
     if (!request.hasRequestId()) {
       return execution.run();
     }
-    RequestFingerprint fingerprint =
-        CallRequests.fingerprint(request, pooled.key().caller().name());
+    RequestFingerprint fingerprint = CallRequests.fingerprint(request, pooled.role());
     try (var once = storage.beginRequest(CallRequests.id(request), fingerprint)) {
       return execution.run(once);
     }

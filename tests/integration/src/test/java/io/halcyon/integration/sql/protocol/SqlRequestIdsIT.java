@@ -199,6 +199,17 @@ class SqlRequestIdsIT {
   }
 
   @Test
+  void aLaterRoleOfTheSameNameDoesNotGetTheResponse() {
+    var _ = first.call(request("CREATE ROLE reused LOGIN"));
+    var request = withId(request("SELECT gen_random_uuid()").setUser("reused"));
+    var _ = first.call(request);
+    var _ = first.call(request("DROP ROLE reused"));
+    var _ = first.call(request("CREATE ROLE reused LOGIN"));
+
+    var _ = second.fails("22023", request);
+  }
+
+  @Test
   void whatCouldCommitTwiceIsRefused() {
     first.run(
         "CREATE TABLE steps (k int)",
