@@ -56,7 +56,7 @@ final class JobFindings {
           job.isFailing() ? Severity.WARNING : Severity.NOTICE,
           where,
           "it has failed" + reason,
-          "correct the cause that SHOW JOBS gives, and start it again with the same destination and path");
+          "correct the cause that SHOW JOBS gives, and start it again; this stays until a job there succeeds, and is urgent for 26 h");
     }
     if (job.isPaused()) {
       return finding(

@@ -165,6 +165,10 @@ class BackupJobsIT {
         .isEqualTo("z");
     assertThat(cluster.sqlIn("shop", "INSERT INTO a (v) VALUES ('w') RETURNING id > 3"))
         .isEqualTo("t");
+    assertThat(
+            cluster.sqlIn(
+                "shop", "RESTORE TABLE b FROM vault 'shop/next' WITH (new_name = 'c')", "TABLE c"))
+        .isEqualTo("7");
     assertThatThrownBy(
             () -> cluster.sql("RESTORE TABLE big FROM vault 'shop/next' WITH (new_name = 'none')"))
         .hasMessageContaining("the backup has only the database shop");

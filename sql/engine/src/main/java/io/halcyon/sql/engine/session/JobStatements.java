@@ -121,15 +121,20 @@ record JobStatements(JobControl jobs, CurrentTransaction current) {
     return result(start, id, Job.State.SUCCEEDED, last);
   }
 
-  /// A feed resolves its names in the first database, with `public` as the search path. A name that
+  /// A job resolves its names in the first database, with `public` as the search path. A name that
   /// means the same there stays as it is written, because a sink knows its feed by the names.
   private static String name(StartJob start, List<String> written, CatalogView view) {
-    if (start.action() != StartJob.Action.FEED) {
-      return QuotedName.joined(written);
-    }
     DatabaseDescriptor database = view.snapshot().database();
     if (written.size() > 2) {
       return QuotedName.joined(written);
+    }
+    if (start.action() == StartJob.Action.RESTORE) {
+      // The table may be gone, so the search path cannot find it.
+      String schema = written.size() == 1 ? "public" : written.getFirst();
+      return QuotedName.joined(
+          database.id() == DatabaseDescriptor.FIRST_ID
+              ? written
+              : List.of(database.name(), schema, written.getLast()));
     }
     Relation found = view.find(written);
     if (found == null) {
