@@ -117,7 +117,7 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
     try {
       BackupDirectory place = services.destinations().backups(spec.place());
       if (!superuser) {
-        requireOutsideSeries(spec, place);
+        requireOutsideSeries(spec);
       }
       if (spec.kind().equals(BackupSpec.RECURRING)) {
         services.requireOwnSeries(place);
@@ -134,7 +134,7 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
 
   /// A backup in a series could be restored as its newest, and one that is based on a rotated
   /// backup keeps that from expiring.
-  private void requireOutsideSeries(BackupSpec spec, BackupDirectory place) throws IOException {
+  private void requireOutsideSeries(BackupSpec spec) throws IOException {
     String base = spec.base();
     String path = spec.place().path();
     BackupDirectory root = services.root(spec);
@@ -146,8 +146,14 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
             .flatMap(kind -> services.jobs().unfinished(kind).stream())
             .anyMatch(other ->
                 targets.contains(BackupSpec.BACKUP.specificationOf(other.job()).place().target()));
+    boolean inRotated =
+        Lists.any(
+            List.of(path.split("/", -1)),
+            folder -> SeriesFolders.isNamedLikeRotated(root.at(folder)));
+    // A backup at the root would keep all others out of the destination.
     if (ofJob
-        || SeriesFolders.isNamedLikeRotated(place)
+        || path.isEmpty()
+        || inRotated
         || (base != null && SeriesFolders.isNamedLikeRotated(root.at(base)))
         || new Archive(root.at(parent)).exists()
         || Lists.any(
@@ -155,7 +161,7 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
             each -> SeriesFolders.isNamedLikeRotated(root.at(each.place())))) {
       throw new SqlError(
               SqlState.INSUFFICIENT_PRIVILEGE,
-              "only a superuser may write a backup into a series or a continuous backup, or base one on a rotated backup")
+              "only a superuser may write a backup without a path, into a series or a continuous backup, or base one on a rotated backup")
           .withHint("Choose a path in a folder of its own.");
     }
   }

@@ -28,7 +28,7 @@ record ChangefeedPrivileges(
   ///
   /// @throws io.halcyon.sql.error.SqlError 42501 if the caller may not read a source
   void require(Position position, ChangefeedSchema then) {
-    if (job == null ? access.isOpen() : job.role() == 0) {
+    if (isTrusted()) {
       return;
     }
     CatalogSnapshot now = engine.catalog();
@@ -43,23 +43,49 @@ record ChangefeedPrivileges(
     for (Source.Table table : position.tables()) {
       if (!table.gone() && !table.implied()) {
         CatalogSnapshot catalog = now.find(table.id()) == null ? then.catalog() : now;
-        PrivilegeChecker privilegeChecker = checker(catalog);
-        runAudited(
-            Privilege.SELECT.name(),
-            table.name(),
-            () -> {
-              privilegeChecker.require(
-                  Privilege.CONNECT, catalog.databaseOf(catalog.table(table.id())));
-              privilegeChecker.requireOn(Privilege.SELECT, table.id());
-              if (privilegeChecker.isSubjectToPoliciesOf(catalog.table(table.id()))) {
-                throw new SqlError(
-                    SqlState.INSUFFICIENT_PRIVILEGE,
-                    ("a feed would expose rows hidden by the row-level security policies of table "
-                            + "\"%s\": it needs BYPASSRLS")
-                        .formatted(table.name()));
-              }
-            });
+        runAudited(Privilege.SELECT.name(), table.name(), () -> requireReadable(table, catalog));
       }
+    }
+  }
+
+  /// Checks the tables' privileges at a feed's start too, as for any read of the past. A superuser
+  /// need not have existed then.
+  ///
+  /// @throws SqlError 42501 if the caller could not read a table then
+  void requireAtStart(Position start, ChangefeedSchema then) {
+    if (isTrusted() || checker(engine.catalog()).isSuperuser()) {
+      return;
+    }
+    for (Source.Table table : start.tables()) {
+      if (!table.gone() && !table.implied()) {
+        try {
+          requireReadable(table, then.catalog());
+        } catch (SqlError refusal) {
+          access.oversight(caller).onAccess(Privilege.SELECT.name(), table.name(), false);
+          throw new SqlError(
+                  SqlState.INSUFFICIENT_PRIVILEGE,
+                  "permission denied for table \"%s\" as of the feed's start; start it later"
+                      .formatted(table.name()))
+              .withDetail(refusal.message());
+        }
+      }
+    }
+  }
+
+  private boolean isTrusted() {
+    return job == null ? access.isOpen() : job.role() == 0;
+  }
+
+  private void requireReadable(Source.Table table, CatalogSnapshot catalog) {
+    PrivilegeChecker checker = checker(catalog);
+    checker.require(Privilege.CONNECT, catalog.databaseOf(catalog.table(table.id())));
+    checker.requireOn(Privilege.SELECT, table.id());
+    if (checker.isSubjectToPoliciesOf(catalog.table(table.id()))) {
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          ("a feed would expose rows hidden by the row-level security policies of table "
+                  + "\"%s\": it needs BYPASSRLS")
+              .formatted(table.name()));
     }
   }
 

@@ -112,6 +112,7 @@ final class Feed {
     this.tables = new ChangefeedTables(schema, position);
     requireTables();
     privileges.require(position, tables.schema());
+    privileges.requireAtStart(position, tables.schema());
   }
 
   /// Returns the position at which a feed would begin, and fails as the feed would. Blocks.

@@ -6,6 +6,7 @@ import io.halcyon.sql.auth.privilege.ReplicationRole;
 import io.halcyon.sql.context.DateStyle;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.text.scalar.BooleanText;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -85,6 +86,11 @@ public final class StoredSettings {
     PlpgsqlSettings.requirePrivilege(name, value, session.services().privileges()::superuser);
     Settings checked = new Settings(session.user(), Map.of());
     checked.set(name, value);
+    if (name.equalsIgnoreCase("cron.timezone")) {
+      checked.set("TimeZone", value);
+    } else if (name.equalsIgnoreCase("cron.launch_active_jobs")) {
+      var _ = BooleanText.read(value);
+    }
     DateStyleSetting.requireStorable(name, checked.get(DateStyle.SETTING));
     // A dump would write an empty list, which is a syntax error.
     boolean noPath = value.isEmpty() && name.equalsIgnoreCase("search_path");

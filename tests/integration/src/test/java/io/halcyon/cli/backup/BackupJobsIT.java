@@ -305,6 +305,8 @@ class BackupJobsIT {
         List.of(
             "'own' WITH (incremental_from = '%s')".formatted(vault.relativize(rotated)),
             "'nightly/own' WITH (prefix = 'p')",
+            "",
+            "'nightly/20990101T000000Z/own'",
             "'later/20990101T000000Z'")) {
       Jdbc.failsWith("42501", () -> cluster.sql("SET ROLE deployer", "BACKUP TO vault " + rest));
     }

@@ -251,6 +251,35 @@ class FeedJobsIT {
   }
 
   @Test
+  void aFeedFromThePastNeedsThePrivilegesOfThatTime() throws Exception {
+    run(sql, "create role late; grant usage on destination files to late");
+    List<String> hidings =
+        List.of("select 1", "grant select on h1 to late; alter table h1 enable row level security");
+    for (int i = 0; i < hidings.size(); i++) {
+      String table = "h" + i;
+      var _ = table(table);
+      run(sql, hidings.get(i));
+      insert(table, 1, 1);
+      // The clocks' milliseconds may be equal, so the time lies between two sleeps.
+      run(sql, "select pg_sleep(0.01)");
+      String then = start(sql, "select to_json(now()) #>> '{}'");
+      run(sql, "select pg_sleep(0.01)");
+      run(
+          sql,
+          "delete from %s; grant select on %1$s to late; alter table %1$s disable row level security"
+              .formatted(table));
+
+      try (Connection session = Jdbc.connect(cluster)) {
+        run(session, "set role late");
+        String feed =
+            "create feed for table %s to files '%1$s' with (initial_scan, until = 'now', from = '%s')";
+        failsWith("42501", () -> run(session, feed.formatted(table, then)));
+        run(session, feed.formatted(table, "now"));
+      }
+    }
+  }
+
+  @Test
   void aFeedFollowsKeysAndLargeRowsAndEndsWithItsTables() throws Exception {
     String job = start(sql, table("large"));
     // So much data replaces an empty table.

@@ -129,8 +129,8 @@ public final class BackupDirectory {
     if (!store.isEmpty()) {
       throw new BackupException(
           store.place()
-              + " is not empty and holds no finished backup, perhaps one that was interrupted; "
-              + "delete it or choose a new location");
+              + " is not empty; choose a new location, or delete it if it holds only an "
+              + "interrupted backup");
     }
   }
 

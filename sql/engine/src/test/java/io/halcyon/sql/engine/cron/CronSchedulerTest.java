@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.cron;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
@@ -121,8 +122,10 @@ class CronSchedulerTest {
 
     assertThat(nextOutcome()).isEqualTo("succeeded,1 row");
 
-    sql.run("alter database halcyon set cron.timezone = 'Mars'");
-    await("select failures, last_error_code from halcyon_schedules", "1,22023");
+    for (String setting : List.of("cron.timezone", "cron.launch_active_jobs")) {
+      assertThatThrownBy(() -> sql.run("alter database halcyon set " + setting + " = 'Mars'"))
+          .hasMessageContaining("Mars");
+    }
   }
 
   @Test
