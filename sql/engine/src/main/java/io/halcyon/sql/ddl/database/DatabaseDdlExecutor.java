@@ -1,6 +1,7 @@
 package io.halcyon.sql.ddl.database;
 
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
@@ -24,6 +25,7 @@ import io.halcyon.sql.ddl.type.CollationDdlExecutor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.type.Collation;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -181,6 +183,7 @@ public record DatabaseDdlExecutor(CatalogEditor editor) {
   /// @param force whether to terminate the sessions and ignore routers that do not respond
   private void awaitUnused(DatabaseDescriptor database, boolean force) {
     SessionServices services = editor.session().services();
+    Set<Integer> terminated = new HashSet<>();
     for (int polls = 1; ; polls++) {
       Sessions.Listing listing = services.activity().sessions().list();
       List<Sessions.Report> others =
@@ -207,6 +210,12 @@ public record DatabaseDdlExecutor(CatalogEditor editor) {
       }
       if (force) {
         terminate(others);
+        // A client that reconnects at once must not hold the drop off. Like one that connects after
+        // the last poll, it can commit nothing in a dropped database.
+        if (polls > 1 && !Lists.any(others, each -> terminated.contains(each.processId()))) {
+          return;
+        }
+        others.forEach(each -> terminated.add(each.processId()));
       }
       services.clock().sleep(PAUSE_SECONDS);
     }
