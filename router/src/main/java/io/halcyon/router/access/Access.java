@@ -10,6 +10,9 @@ import io.halcyon.core.load.BackgroundTimer;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.rpc.tls.Login;
 import io.halcyon.rpc.tls.PeerRole;
+import io.halcyon.sql.audit.AuditAttempt;
+import io.halcyon.sql.audit.AuditEvent;
+import io.halcyon.sql.audit.AuditOutcome;
 import io.halcyon.sql.auth.login.PasswordHashes;
 import io.halcyon.sql.auth.login.ScramVerifier;
 import io.halcyon.sql.auth.privilege.KeyPrivileges;
@@ -386,6 +389,17 @@ public final class Access {
       return AuditAndQuotaHook.NONE;
     }
     return new AuditAndQuotaHook() {
+      @Override
+      public AuditAttempt attempt(AuditEvent event) {
+        return AuditAttempt.NONE;
+      }
+
+      @Override
+      public void record(AuditEvent event) {}
+
+      @Override
+      public void refused(AuditEvent event, AuditOutcome outcome) {}
+
       @Override
       public void onAccess(String operation, String object, boolean allowed) {
         Access.this.recordAccess(caller, operation, place.concat(object), allowed);

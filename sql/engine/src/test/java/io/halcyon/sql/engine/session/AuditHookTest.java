@@ -3,6 +3,9 @@ package io.halcyon.sql.engine.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.sql.audit.AuditAttempt;
+import io.halcyon.sql.audit.AuditEvent;
+import io.halcyon.sql.audit.AuditOutcome;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.engine.EngineRunner;
 import java.util.ArrayList;
@@ -18,6 +21,17 @@ class AuditHookTest {
       owner.as(
           "alice",
           new AuditAndQuotaHook() {
+            @Override
+            public AuditAttempt attempt(AuditEvent event) {
+              return AuditAttempt.NONE;
+            }
+
+            @Override
+            public void record(AuditEvent event) {}
+
+            @Override
+            public void refused(AuditEvent event, AuditOutcome outcome) {}
+
             @Override
             public void onAccess(String operation, String object, boolean allowed) {
               told.add(operation + " " + object + (allowed ? "" : " denied"));
