@@ -38,7 +38,8 @@ record BackupComponent(Exporter exporter, Loader loader, TableRestores tables, B
                 identity::shownAddress,
                 () -> routers(cluster.link(), identity),
                 sql.engine()::catalog,
-                sql.destinations()));
+                sql.destinations(),
+                context.audit()));
     jobs.start();
     context.onClose(jobs::close);
     context

@@ -60,7 +60,9 @@ record EngineComponent(
     engine.followMigration(() -> context.view().current().state().getMigratedFrom());
     cluster.operators().reportTableMoves(new TableMoves(engine::moves));
     dispatch.transactions().enableLargeTransactions(new LargeTransactions(engine.memory().space()));
-    Access access = new Access(engine::catalog, clock, context.tls() == null, config.auditAccess());
+    Access access =
+        new Access(
+            engine::catalog, clock, context.tls() == null, context.audit(), config.auditAccess());
     if (!access.isOpen()) {
       context.onClose(access.startRefreshing(context.loops().next()));
     }

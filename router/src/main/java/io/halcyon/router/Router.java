@@ -9,6 +9,7 @@ import io.halcyon.router.access.Access;
 import io.halcyon.router.admin.ClusterAdmin;
 import io.halcyon.router.console.ClusterReports;
 import io.halcyon.router.console.Console;
+import io.halcyon.router.console.ConsoleAccess;
 import io.halcyon.router.console.SqlReports;
 import io.halcyon.router.erasure.Erasure;
 import io.halcyon.router.history.HistoryGauges;
@@ -181,6 +182,7 @@ public final class Router implements AutoCloseable {
             sql.engine(),
             new LeaseErasure(blocking),
             cluster.peers().withLocal(monitoring.localHandler()),
+            context.audit(),
             clock),
         dispatch.hlc(),
         context.tracing(),
@@ -204,6 +206,7 @@ public final class Router implements AutoCloseable {
             cluster.peers(),
             cluster.link().metricHistories()),
         new SqlReports(sessions.services(), sql.engine()::catalog),
+        new ConsoleAccess(sql.access(), clock),
         clock);
   }
 
@@ -294,7 +297,7 @@ public final class Router implements AutoCloseable {
           HttpEndpoints.builder()
               .metrics(metrics::scrape)
               .readiness(this::problem)
-              .guarded(tls, Console.superusers(access));
+              .guarded(tls, console.gate());
       console.addAll(guarded);
       closers.push(
           guarded.start(new InetSocketAddress(config.listen().host(), config.console().httpsPort()))

@@ -1,7 +1,9 @@
 package io.halcyon.router;
 
 import io.halcyon.core.hlc.GuardedClock;
+import io.halcyon.core.load.BackgroundTimer;
 import io.halcyon.router.activity.CarrierScheduler;
+import io.halcyon.router.audit.AuditTrail;
 import io.halcyon.router.metrics.RouterMetrics;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.rpc.AddressBook;
@@ -30,6 +32,7 @@ record RouterContext(
     EventLoops loops,
     RouterMetrics metrics,
     Tracing tracing,
+    AuditTrail audit,
     Deque<Runnable> closers) {
 
   static RouterContext start(
@@ -45,6 +48,9 @@ record RouterContext(
     AddressBook addresses = new AddressBook(Map.of());
     view.onChange(map -> addresses.update(map.state()));
     closers.push(StallMonitor.INSTANCE.retain());
+    // Closed after the event loops, whose connections end their series of calls.
+    AuditTrail audit = AuditTrail.start(identity.id(), identity.shownHost(), clock);
+    closers.push(audit::close);
     EventLoops loops = EventLoops.ofServer(tls, addresses, sockets);
     closers.push(loops::close);
     RouterMetrics metrics = new RouterMetrics();
@@ -57,7 +63,32 @@ record RouterContext(
             new HostPort(identity.shownHost(), config.listen().grpcPort()).toString());
     closers.push(tracing::close);
     closers.push(CarrierScheduler.watch(loops.next())::close);
-    return new RouterContext(config, identity, clock, view, tls, loops, metrics, tracing, closers);
+    closers.push(observe(audit, loops, metrics)::close);
+    return new RouterContext(
+        config, identity, clock, view, tls, loops, metrics, tracing, audit, closers);
+  }
+
+  /// Registers the audit trail's metrics, and starts writing its counts.
+  private static BackgroundTimer observe(
+      AuditTrail audit, EventLoops loops, RouterMetrics metrics) {
+    metrics.counter("halcyon.router.audit.written", "Audit records written", audit::written);
+    metrics.counter(
+        "halcyon.router.audit.lost",
+        "Audit records that did not fit in the queue, or whose logger is switched off",
+        audit::lost);
+    metrics.counter(
+        "halcyon.router.audit.refused.actions",
+        "Logins and actions refused because their audit records could not be written",
+        audit::refusedActions);
+    metrics.gauge(
+        "halcyon.router.audit.failing",
+        "1 while the audit log cannot be written",
+        () -> audit.isFailing() ? 1 : 0);
+    return BackgroundTimer.start(
+        loops.next()::schedule,
+        AuditTrail.COUNT_INTERVAL,
+        () -> 1,
+        () -> Thread.ofVirtual().name("halcyon-audit-counts").start(audit::writeCounts));
   }
 
   /// Registers an action that runs when the router closes, before those registered earlier. That

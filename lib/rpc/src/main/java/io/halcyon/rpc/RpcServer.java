@@ -3,6 +3,7 @@ package io.halcyon.rpc;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerTransportFilter;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
@@ -99,6 +100,7 @@ public final class RpcServer implements AutoCloseable {
     private final EventLoops loops;
     private final List<ServerServiceDefinition> services = new ArrayList<>();
     private final List<ServerInterceptor> interceptors = new ArrayList<>();
+    private final List<ServerTransportFilter> filters = new ArrayList<>();
     private final List<FrameServer> frameServers = new ArrayList<>();
     private @Nullable ExecutorService blockingExecutor;
     private @Nullable BoundedCalls bounded;
@@ -128,6 +130,12 @@ public final class RpcServer implements AutoCloseable {
     /// Adds an interceptor for all calls.
     public Builder intercept(ServerInterceptor interceptor) {
       interceptors.add(interceptor);
+      return this;
+    }
+
+    /// Adds a filter that sees each connection open and close.
+    public Builder filter(ServerTransportFilter filter) {
+      filters.add(filter);
       return this;
     }
 
@@ -184,6 +192,7 @@ public final class RpcServer implements AutoCloseable {
         builder.maxConnectionAge(connectionAgeMax.toNanos(), TimeUnit.NANOSECONDS);
       }
       services.forEach(builder::addService);
+      filters.forEach(builder::addTransportFilter);
       interceptors.forEach(builder::intercept);
       // The interceptor that is added last runs first.
       builder.intercept(GuardedCall::start);

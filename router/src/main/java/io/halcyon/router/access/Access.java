@@ -8,11 +8,9 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.load.BackgroundTimer;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.router.audit.AuditTrail;
 import io.halcyon.rpc.tls.Login;
 import io.halcyon.rpc.tls.PeerRole;
-import io.halcyon.sql.audit.AuditAttempt;
-import io.halcyon.sql.audit.AuditEvent;
-import io.halcyon.sql.audit.AuditOutcome;
 import io.halcyon.sql.auth.login.PasswordHashes;
 import io.halcyon.sql.auth.login.ScramVerifier;
 import io.halcyon.sql.auth.privilege.KeyPrivileges;
@@ -51,7 +49,6 @@ public final class Access {
   private static final Logger log = LoggerFactory.getLogger(Access.class);
 
   private static final Duration ROLES_REFRESH_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration AUDIT_FLUSH_INTERVAL = Duration.ofMinutes(1);
 
   /// A revoked privilege must soon take effect, even on a router that lacks CPU.
   private static final int SLOWDOWN_MAX = 5;
@@ -65,7 +62,8 @@ public final class Access {
   private final Supplier<CatalogSnapshot> catalog;
   private final PhysicalClock clock;
   private final boolean open;
-  private final @Nullable AuditTrail trail;
+  private final AuditTrail trail;
+  private final boolean countsAccesses;
   private final RequestRates rates = new RequestRates();
   private final long secret = Randomness.identity();
   private final ScramVerifier dummyVerifier =
@@ -96,40 +94,39 @@ public final class Access {
 
   /// @param catalog reads the current catalog
   /// @param open whether every client is trusted
-  /// @param audited whether each user's accesses to tables and keys go to the audit log
+  /// @param countsAccesses whether each user's accesses to tables and keys go to the audit log
   public Access(
-      Supplier<CatalogSnapshot> catalog, PhysicalClock clock, boolean open, boolean audited) {
+      Supplier<CatalogSnapshot> catalog,
+      PhysicalClock clock,
+      boolean open,
+      AuditTrail trail,
+      boolean countsAccesses) {
     this.catalog = catalog;
     this.clock = clock;
     this.open = open;
-    this.trail = audited ? new AuditTrail() : null;
+    this.trail = trail;
+    this.countsAccesses = countsAccesses;
   }
 
   public boolean isOpen() {
     return open;
   }
 
-  /// Starts reloading the roles once a second, so that privilege changes soon apply to connected
-  /// clients. If auditing is on, also flushes the audit log once a minute.
-  ///
-  /// @return a task that stops both
-  public Runnable startRefreshing(ScheduledExecutorService timer) {
-    BackgroundTimer roles = every(timer, ROLES_REFRESH_INTERVAL, this::refresh);
-    BackgroundTimer uses = every(timer, AUDIT_FLUSH_INTERVAL, this::writeTrail);
-    return () -> {
-      roles.close();
-      uses.close();
-      writeTrail();
-    };
+  public AuditTrail trail() {
+    return trail;
   }
 
-  private static BackgroundTimer every(
-      ScheduledExecutorService timer, Duration pause, Runnable task) {
+  /// Starts reloading the roles once a second, so that privilege changes soon apply to connected
+  /// clients.
+  ///
+  /// @return a task that stops it
+  public Runnable startRefreshing(ScheduledExecutorService timer) {
     return BackgroundTimer.start(
-        timer::schedule,
-        pause,
-        () -> Math.min(SLOWDOWN_MAX, SystemClock.INSTANCE.slowdown()),
-        () -> Thread.ofVirtual().name("halcyon-access").start(task));
+            timer::schedule,
+            ROLES_REFRESH_INTERVAL,
+            () -> Math.min(SLOWDOWN_MAX, SystemClock.INSTANCE.slowdown()),
+            () -> Thread.ofVirtual().name("halcyon-access").start(this::refresh))
+        ::close;
   }
 
   private void refresh() {
@@ -222,8 +219,7 @@ public final class Access {
     if (mayLogIn(role)) {
       return new Caller(user, true, from);
     }
-    throw refused(
-        user,
+    throw new SqlError(
         SqlState.INVALID_AUTHORIZATION,
         role == null
             ? "role \"%s\" does not exist".formatted(user)
@@ -234,15 +230,14 @@ public final class Access {
     return role != null && role.is(Attribute.LOGIN);
   }
 
-  private static SqlError refused(String user, String state, String why) {
-    log.atWarn().addKeyValue("user", user).addKeyValue("why", why).log("login refused");
-    return new SqlError(state, why);
+  /// Returns whether an admitted caller may administer the cluster, by the cached roles.
+  public boolean isAdministrator(Caller caller) {
+    return open || isAuthorized(caller, RequestCategory.ADMINISTRATION, lastRoles());
   }
 
   /// Returns the error for a wrong password.
   public static SqlError wrongPassword(String user) {
-    return refused(
-        user,
+    return new SqlError(
         SqlState.INVALID_PASSWORD,
         "password authentication failed for user \"%s\"".formatted(user));
   }
@@ -280,8 +275,7 @@ public final class Access {
   }
 
   private static SqlError needsNewPassword(String user, String why) {
-    return refused(
-        user,
+    return new SqlError(
         SqlState.INVALID_PASSWORD,
         ("password authentication failed for user \"%s\": %s; have an administrator set the"
                 + " password with ALTER ROLE")
@@ -376,52 +370,22 @@ public final class Access {
     return open ? KeyGuard.OPEN : new KeyGuard(this, caller);
   }
 
-  /// Returns the audit and quota hook for a caller's accesses to tables and keys.
-  public AuditAndQuotaHook oversight(Caller caller) {
-    return oversight(caller, DatabaseDescriptor.FIRST);
-  }
-
-  /// Returns the audit and quota hook for a caller in a database. Objects outside the default
-  /// database are logged with the database name as a prefix.
-  public AuditAndQuotaHook oversight(Caller caller, DatabaseDescriptor database) {
+  /// Returns the audit and quota hook of a caller's session. Accesses to objects outside the
+  /// default database are counted with the database name as a prefix.
+  public AuditAndQuotaHook sessionHook(Caller caller, int processId, DatabaseDescriptor database) {
     String place = database.id() == DatabaseDescriptor.FIRST_ID ? "" : database.name() + ".";
-    if (open) {
-      return AuditAndQuotaHook.NONE;
-    }
-    return new AuditAndQuotaHook() {
-      @Override
-      public AuditAttempt attempt(AuditEvent event) {
-        return AuditAttempt.NONE;
-      }
-
-      @Override
-      public void record(AuditEvent event) {}
-
-      @Override
-      public void refused(AuditEvent event, AuditOutcome outcome) {}
-
-      @Override
-      public void onAccess(String operation, String object, boolean allowed) {
-        Access.this.recordAccess(caller, operation, place.concat(object), allowed);
-      }
-
-      @Override
-      public void beforeStatement() {
-        Failure early = checkRateLimit(caller);
-        if (early != null) {
-          throw new SqlError(SqlState.CONFIGURATION_LIMIT_EXCEEDED, early.message());
-        }
-      }
-    };
+    return new SessionAudit(
+        this, caller, caller.actor(Integer.toString(processId), database.name()), place);
   }
 
-  boolean isAudited() {
-    return trail != null;
+  boolean countsAccesses() {
+    return countsAccesses;
   }
 
-  void recordAccess(Caller caller, String operation, String object, boolean allowed) {
-    if (trail != null) {
-      trail.recordAccess(caller, operation, object, allowed);
+  /// Counts a privilege check, if `router.audit-access` is on.
+  public void countAccess(Caller caller, String operation, String object, boolean allowed) {
+    if (countsAccesses) {
+      trail.countAccess(caller.name(), caller.from(), operation, object, allowed);
     }
   }
 
@@ -440,12 +404,6 @@ public final class Access {
             "too many requests for role \"%s\": its limit is %d a second"
                 .formatted(caller.name(), role.requests()),
             Duration.ofMillis(TimeUnit.NANOSECONDS.toMillis(nanos) + 1));
-  }
-
-  private void writeTrail() {
-    if (trail != null) {
-      trail.write();
-    }
   }
 
   /// Returns a caller's key privileges from the cached roles; null if those are too old to allow

@@ -4,8 +4,12 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.rpc.CallGuard;
+import io.halcyon.sql.audit.AuditClass;
+import io.halcyon.sql.audit.AuditEvent;
+import io.halcyon.sql.audit.AuditOutcome;
 import io.halcyon.sql.auth.privilege.KeyAccess;
 import io.halcyon.sql.auth.privilege.KeyPrivileges;
+import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -13,10 +17,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Authorizes one caller's key accesses against cached privileges. Before denying an access, it
-/// checks again against the current privileges. Thread-safe; never blocks.
+/// checks again against the current privileges. Thread-safe; never blocks an event loop.
 public final class KeyGuard {
   /// Allows everything; used when authentication is off.
   public static final KeyGuard OPEN = new KeyGuard(null, Caller.ANONYMOUS);
+
+  private static final AuditOutcome DENIED =
+      new AuditOutcome(AuditOutcome.Kind.REFUSED, "PERMISSION_DENIED");
 
   private final @Nullable Access accessControl;
   private final Caller caller;
@@ -51,7 +58,7 @@ public final class KeyGuard {
     if (keyPrivileges == null) {
       return uses.get();
     }
-    if (keyPrivileges.allowsAll() && !accessControl.isAudited()) {
+    if (keyPrivileges.allowsAll() && !accessControl.countsAccesses()) {
       return List.of();
     }
     List<KeyAccess> refused = new ArrayList<>();
@@ -66,8 +73,8 @@ public final class KeyGuard {
   }
 
   private void audit(KeyAccess access, boolean allowed) {
-    if (accessControl != null && accessControl.isAudited()) {
-      accessControl.recordAccess(caller, access.privilege().name(), access.auditPrefix(), allowed);
+    if (accessControl != null && accessControl.countsAccesses()) {
+      accessControl.countAccess(caller, access.privilege().name(), access.auditPrefix(), allowed);
     }
   }
 
@@ -109,7 +116,13 @@ public final class KeyGuard {
         : denied(refused.getFirst());
   }
 
-  private static Failure denied(KeyAccess access) {
+  private Failure denied(KeyAccess access) {
+    if (accessControl != null) {
+      AuditClass auditClass =
+          access.privilege() == KeyRight.READ ? AuditClass.READ : AuditClass.WRITE;
+      AuditEvent event = AuditEvent.of(auditClass, auditClass.name(), access.auditPrefix());
+      accessControl.trail().refused(caller.actor("", ""), event, DENIED);
+    }
     return new Failure.Denied(KeyPrivileges.denied(access).message());
   }
 

@@ -16,6 +16,14 @@ import io.halcyon.backup.restore.RestoreRun;
 import io.halcyon.backup.restore.Selection;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.router.audit.AuditedJobs;
+import io.halcyon.router.audit.AuditedObjects;
+import io.halcyon.router.audit.Outcomes;
+import io.halcyon.sql.audit.AuditAttempt;
+import io.halcyon.sql.audit.AuditClass;
+import io.halcyon.sql.audit.AuditEvent;
+import io.halcyon.sql.audit.AuditOutcome;
+import io.halcyon.sql.catalog.store.JobKind;
 import io.halcyon.sql.catalog.store.JobProgress;
 import io.halcyon.sql.engine.job.JobErrors;
 import io.halcyon.sql.engine.job.JobRunner;
@@ -25,6 +33,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,6 +64,25 @@ final class BackupRunner implements JobRunner<BackupSpec> {
   @Override
   public void run(RunningJob<BackupSpec> job) {
     job.requireRunning();
+    Outcomes.run(attempt(job, job.specification().kind()), () -> work(job));
+  }
+
+  private AuditAttempt attempt(RunningJob<BackupSpec> job, JobKind<BackupSpec> kind) {
+    BackupSpec spec = job.specification();
+    AuditEvent event =
+        AuditEvent.of(
+                AuditClass.BACKUP,
+                kind.name().toUpperCase(Locale.ROOT),
+                AuditedObjects.of(spec.database(), spec.tables()))
+            .with("place", spec.place().target());
+    if (spec.mode() == BackupSpec.Mode.RESTORE) {
+      String name = spec.newName().isEmpty() ? "" : " as " + spec.newName();
+      event = event.with("change", "restore" + name + (spec.overwrite() ? ", overwrite" : ""));
+    }
+    return AuditedJobs.attempt(services.audit(), job, event);
+  }
+
+  private void work(RunningJob<BackupSpec> job) {
     var execution = new SharedExecution(services, job, workers);
     BackupSpec spec = job.specification();
     translating(() -> {
@@ -159,7 +187,7 @@ final class BackupRunner implements JobRunner<BackupSpec> {
         Duration wait = new Backups(execution, execution.cluster()).untilDue(rotation);
         if (wait.isZero()) {
           services.requireOwnSeries(place);
-          long at = HlcTimestamp.parse(take(spec, execution, place).timestamp()).packed();
+          long at = HlcTimestamp.parse(takeAudited(job, execution, place).timestamp()).packed();
           execution.report(progress -> writing(progress, place).withHighWater(at));
           execution.reset();
           retry = RETRY_MIN;
@@ -176,6 +204,23 @@ final class BackupRunner implements JobRunner<BackupSpec> {
         pause(job, retry);
         retry = Collections.min(List.of(retry.multipliedBy(2), RECHECK));
       }
+    }
+  }
+
+  /// Takes one backup of a recurring job.
+  private BackupSummary takeAudited(
+      RunningJob<BackupSpec> job, SharedExecution execution, BackupDirectory place)
+      throws IOException, InterruptedException {
+    AuditAttempt attempt = attempt(job, BackupSpec.BACKUP);
+    try {
+      BackupSummary backup = take(job.specification(), execution, place);
+      attempt.end(AuditOutcome.SUCCEEDED);
+      return backup;
+    } catch (IOException | BackupException | HalcyonException e) {
+      attempt.end(Outcomes.of(PartProblem.of(e).toSqlError()));
+      throw e;
+    } finally {
+      attempt.end(AuditOutcome.INTERRUPTED);
     }
   }
 

@@ -8,6 +8,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.router.admin.ClusterAdmin;
+import io.halcyon.router.audit.AuditTrail;
 import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.destination.Destinations;
 import io.halcyon.router.shardmap.ClusterView;
@@ -36,7 +37,8 @@ public record BackupServices(
     Supplier<String> routerAddress,
     Supplier<List<Long>> routers,
     Supplier<CatalogSnapshot> catalog,
-    Destinations destinations) {
+    Destinations destinations,
+    AuditTrail audit) {
   /// Returns the placement groups that have shards.
   List<Integer> groups() {
     ShardMap map = view.current();

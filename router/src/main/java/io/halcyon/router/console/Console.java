@@ -1,14 +1,10 @@
 package io.halcyon.router.console;
 
-import io.halcyon.core.failure.Failure;
-import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.proto.v1.UndoRingChange;
-import io.halcyon.router.access.Access;
-import io.halcyon.router.access.RequestCategory;
 import io.halcyon.router.activity.ClusterEvents;
 import io.halcyon.router.activity.RouterPresence;
 import io.halcyon.router.admin.ClusterAdmin;
@@ -19,7 +15,6 @@ import io.halcyon.router.health.HealthChecks;
 import io.halcyon.router.health.SqlCheck;
 import io.halcyon.rpc.http.HttpEndpoints;
 import io.halcyon.rpc.http.HttpPage;
-import io.halcyon.sql.error.SqlError;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -27,7 +22,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -51,6 +45,7 @@ public final class Console {
 
   private final ClusterAdmin admin;
   private final SqlReports sql;
+  private final ConsoleAccess access;
   private final PhysicalClock clock;
   private final Map<String, Supplier<HttpPage>> overview;
   private final Map<String, Supplier<HttpPage>> privileged;
@@ -64,9 +59,11 @@ public final class Console {
       Activity activity,
       ClusterReports cluster,
       SqlReports sql,
+      ConsoleAccess access,
       PhysicalClock clock) {
     this.admin = admin;
     this.sql = sql;
+    this.access = access;
     this.clock = clock;
     this.overview =
         Map.of(
@@ -145,13 +142,13 @@ public final class Console {
     privileged.forEach(pages::page);
     pages
         .page(TABLES, "database", database -> tables(database).get())
-        .action("/rebalance/pause", () -> order(() -> pause(true)))
-        .action("/rebalance/resume", () -> order(() -> pause(false)))
+        .action("/rebalance/pause", "", (client, _) -> pause(client, true))
+        .action("/rebalance/resume", "", (client, _) -> pause(client, false))
         .action("/rebalance/undo", "started", this::undo);
   }
 
   /// @param started identifies the change that the user saw; if empty, any change is undone
-  private HttpPage undo(String started) {
+  private HttpPage undo(HttpEndpoints.Client client, String started) {
     if (!started.matches("\\d{0,18}")) {
       return HttpPage.text(400, "started must be a time in milliseconds\n");
     }
@@ -159,42 +156,19 @@ public final class Console {
         UndoRingChange.newBuilder()
             .setStartedMillis(started.isEmpty() ? 0 : Long.parseLong(started));
     var request = ChangeRingRequest.newBuilder().setUndo(undo).build();
-    return order(() -> admin.changeRing(request, ORDER_TIMEOUT));
+    return access.run(
+        client, "Admin/ChangeRing", request, () -> admin.changeRing(request, ORDER_TIMEOUT));
   }
 
-  private void pause(boolean paused) {
-    admin.rebalance(SetRebalanceRequest.newBuilder().setPaused(paused).build(), ORDER_TIMEOUT);
-  }
-
-  private static HttpPage order(Runnable order) {
-    try {
-      order.run();
-      return HttpPage.text(200, "done\n");
-    } catch (HalcyonException e) {
-      return failed(e.failure());
-    }
-  }
-
-  private static HttpPage failed(Failure failure) {
-    return HttpPage.text(failure instanceof Failure.Invalid ? 409 : 503, failure.message() + "\n");
+  private HttpPage pause(HttpEndpoints.Client client, boolean paused) {
+    var request = SetRebalanceRequest.newBuilder().setPaused(paused).build();
+    return access.run(
+        client, "Admin/SetRebalance", request, () -> admin.rebalance(request, ORDER_TIMEOUT));
   }
 
   /// Returns a gate that admits superusers by password.
-  public static HttpEndpoints.Gate superusers(Access access) {
-    return (login, from) -> {
-      if (login == null) {
-        return Optional.of(HttpPage.text(401, "log in as a superuser\n"));
-      }
-      try {
-        access.require(access.admit(login, from), RequestCategory.ADMINISTRATION);
-        return Optional.empty();
-      } catch (SqlError refused) {
-        // Also 401 for missing privileges: only then does a browser prompt for another user name.
-        return Optional.of(HttpPage.text(401, refused.getMessage() + "\n"));
-      } catch (HalcyonException e) {
-        return Optional.of(failed(e.failure()));
-      }
-    };
+  public HttpEndpoints.Gate gate() {
+    return access;
   }
 
   private static Supplier<HttpPage> resource(String name, String type) {

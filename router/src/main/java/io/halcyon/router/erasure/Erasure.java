@@ -15,31 +15,36 @@ import io.halcyon.proto.v1.EraseRequest;
 import io.halcyon.proto.v1.ErasureResult;
 import io.halcyon.proto.v1.HistoryProtection;
 import io.halcyon.proto.v1.HistoryState;
-import io.halcyon.router.access.Caller;
 import io.halcyon.router.admin.ClusterAdmin;
+import io.halcyon.router.audit.Actor;
+import io.halcyon.router.audit.AuditTrail;
+import io.halcyon.router.audit.Outcomes;
 import io.halcyon.router.lease.LeaseErasure;
 import io.halcyon.router.peers.PeerRouters;
+import io.halcyon.sql.audit.AuditAttempt;
+import io.halcyon.sql.audit.AuditClass;
+import io.halcyon.sql.audit.AuditEvent;
+import io.halcyon.sql.audit.AuditOutcome;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.engine.maintenance.SqlErasure;
+import io.halcyon.sql.error.SqlError;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.spi.LoggingEventBuilder;
 
 /// One run of `halcyon admin erase`; docs/internals/erasure.md explains its steps. Each leaves the
 /// cluster consistent, so a run may stop anywhere, and runs may overlap.
 ///
 /// Owned by one thread, except for {@link #cancel}.
 public final class Erasure {
-  private static final Logger audit = LoggerFactory.getLogger("halcyon.audit");
   private static final int REASON_CHARS_MAX = 1_000;
 
   /// The services that all erasures of a router use.
@@ -50,6 +55,7 @@ public final class Erasure {
       DistributedSqlEngine engine,
       LeaseErasure leases,
       PeerRouters routers,
+      AuditTrail audit,
       PhysicalClock clock) {}
 
   private final DistributedSqlEngine engine;
@@ -58,7 +64,8 @@ public final class Erasure {
   private final ClusterSteps cluster;
   private final ErasureBlockers blockers;
   private final EraseRequest request;
-  private final Caller caller;
+  private final AuditTrail audit;
+  private final Actor actor;
   private final Duration grace;
   private final ErasureRetryLoop retryLoop;
   private final CountDownLatch cancelled = new CountDownLatch(1);
@@ -66,7 +73,7 @@ public final class Erasure {
 
   /// @throws HalcyonException with `Invalid` if the request is out of bounds
   public Erasure(
-      Services services, EraseRequest request, Caller caller, Consumer<String> progress) {
+      Services services, EraseRequest request, Actor actor, Consumer<String> progress) {
     if (request.getReason().length() > REASON_CHARS_MAX) {
       throw new HalcyonException(
           new Failure.Invalid("the reason has more than " + REASON_CHARS_MAX + " characters"));
@@ -77,7 +84,8 @@ public final class Erasure {
     this.cluster = new ClusterSteps(services.admin());
     this.blockers = new ErasureBlockers(services.routers());
     this.request = request;
-    this.caller = caller;
+    this.audit = services.audit();
+    this.actor = actor;
     this.grace =
         duration("grace", request.getGraceMillis(), Duration.ofMinutes(1), Duration.ofHours(1));
     Duration wait =
@@ -106,31 +114,40 @@ public final class Erasure {
     // No retries here, so that a cluster version that is too low fails at once.
     var _ = cluster.state();
     long requestedAt = retryLoop.call(engine::now);
-    auditLine(requestedAt).log("erasure started");
+    AuditAttempt attempt = attempt(requestedAt);
+    Map<String, String> details = new LinkedHashMap<>();
+    AuditOutcome outcome = AuditOutcome.UNKNOWN;
     try {
       ErasureResult result = erase(requestedAt);
-      auditLine(requestedAt)
-          .addKeyValue("replicas", result.getReplicas())
-          .addKeyValue(
-              "olderBackups", Lists.map(result.getOlderBackupsList(), BackupRecord::getPlace))
-          .addKeyValue("removedNodes", result.getRemovedNodesList())
-          .log("erasure completed");
+      details.put("replicas", Integer.toString(result.getReplicas()));
+      details.put(
+          "olderBackups",
+          Lists.map(result.getOlderBackupsList(), BackupRecord::getPlace).toString());
+      details.put("removedNodes", result.getRemovedNodesList().toString());
+      outcome = AuditOutcome.SUCCEEDED;
       return result;
     } catch (RuntimeException e) {
-      auditLine(requestedAt).addKeyValue("problem", e.getMessage()).log("erasure failed");
+      details.put("problem", String.valueOf(e.getMessage()));
+      outcome = Outcomes.of(e);
       throw e;
+    } finally {
+      details.put("released", released.toString());
+      attempt.end(outcome, details);
     }
   }
 
-  private LoggingEventBuilder auditLine(long requestedAt) {
-    return audit
-        .atInfo()
-        .addKeyValue("user", caller.name())
-        .addKeyValue("from", caller.from())
-        .addKeyValue("deletedBefore", Instant.ofEpochMilli(HlcTimestamp.millisOf(requestedAt)))
-        .addKeyValue("reason", request.getReason())
-        .addKeyValue("force", request.getForce())
-        .addKeyValue("released", List.copyOf(released));
+  private AuditAttempt attempt(long requestedAt) {
+    Instant deletedBefore = Instant.ofEpochMilli(HlcTimestamp.millisOf(requestedAt));
+    try {
+      return audit.attempt(
+          actor,
+          AuditEvent.of(AuditClass.ERASURE, "History/Erase", "")
+              .with("deletedBefore", deletedBefore.toString())
+              .with("reason", request.getReason())
+              .with("force", Boolean.toString(request.getForce())));
+    } catch (SqlError notWritten) {
+      throw new HalcyonException(new Failure.Unavailable(notWritten.message()), notWritten);
+    }
   }
 
   private ErasureResult erase(long requestedAt) {

@@ -61,7 +61,7 @@ record ChangefeedPrivileges(
         try {
           requireReadable(table, then.catalog());
         } catch (SqlError refusal) {
-          access.oversight(caller).onAccess(Privilege.SELECT.name(), table.name(), false);
+          access.countAccess(caller, Privilege.SELECT.name(), table.name(), false);
           throw new SqlError(
                   SqlState.INSUFFICIENT_PRIVILEGE,
                   "permission denied for table \"%s\" as of the feed's start; start it later"
@@ -120,7 +120,7 @@ record ChangefeedPrivileges(
       check.run();
       allowed = true;
     } finally {
-      access.oversight(caller).onAccess(operation, object, allowed);
+      access.countAccess(caller, operation, object, allowed);
     }
   }
 }

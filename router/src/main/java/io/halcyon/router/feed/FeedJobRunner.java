@@ -6,6 +6,9 @@ import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.v1.HistoryProtection;
+import io.halcyon.router.audit.AuditedJobs;
+import io.halcyon.router.audit.AuditedObjects;
+import io.halcyon.router.audit.Outcomes;
 import io.halcyon.router.destination.Destination;
 import io.halcyon.router.destination.DestinationPath;
 import io.halcyon.router.destination.Destinations;
@@ -15,6 +18,8 @@ import io.halcyon.router.feed.sink.KafkaAddress;
 import io.halcyon.router.feed.sink.SinkBlockedException;
 import io.halcyon.router.feed.sink.SinkMismatchException;
 import io.halcyon.sql.ast.MaintenanceStatement.StartJob;
+import io.halcyon.sql.audit.AuditClass;
+import io.halcyon.sql.audit.AuditEvent;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.engine.job.JobErrors;
 import io.halcyon.sql.engine.job.JobRunner;
@@ -93,6 +98,14 @@ public final class FeedJobRunner implements JobRunner<FeedJobSpec> {
 
   @Override
   public void run(RunningJob<FeedJobSpec> job) {
+    FeedJobSpec.Definition definition = job.specification().definition();
+    AuditEvent event =
+        AuditEvent.of(AuditClass.FEED, "FEED", AuditedObjects.of(definition.request().build()))
+            .with("place", definition.to().target());
+    Outcomes.run(AuditedJobs.attempt(feeds.trail(), job, event), () -> deliver(job));
+  }
+
+  private void deliver(RunningJob<FeedJobSpec> job) {
     FeedJobSpec.Definition definition = job.specification().definition();
     String target = definition.to().target();
     try {

@@ -10,6 +10,7 @@ import io.halcyon.proto.v1.HistoryProtection;
 import io.halcyon.proto.v1.ProtectFeedRequest;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
+import io.halcyon.router.audit.AuditTrail;
 import io.halcyon.router.history.ProtectedTimestamps;
 import io.halcyon.router.txn.sql.TransactionStorage;
 import io.halcyon.router.watch.StreamStart;
@@ -197,6 +198,10 @@ public final class Feeds implements AutoCloseable {
             ? new Caller(role.name(), true, "")
             : Caller.ANONYMOUS;
     return new ChangefeedPrivileges(access, engine, creator, job);
+  }
+
+  AuditTrail trail() {
+    return access.trail();
   }
 
   Watches watches() {

@@ -2,6 +2,7 @@ package io.halcyon.router.pgwire;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.router.access.Access;
+import io.halcyon.router.audit.LoginMethod;
 import io.halcyon.rpc.tls.PeerRole;
 import io.halcyon.sql.auth.login.ScramExchange;
 import io.halcyon.sql.error.SqlError;
@@ -35,13 +36,23 @@ final class Authentication {
     this.writer = writer;
   }
 
+  /// Returns how a client will have to prove that it is a user.
+  LoginMethod method(String user, Socket socket) {
+    if (access.isOpen()) {
+      return LoginMethod.TRUST;
+    }
+    return Access.certifies(commonName(socket), user)
+        ? LoginMethod.CERTIFICATE
+        : LoginMethod.PASSWORD;
+  }
+
   /// @return true if the client is authenticated; false if authentication is off
   /// @throws SqlError if authentication fails, or the role may not log in
-  boolean authenticate(String user, Socket socket) throws IOException {
-    if (access.isOpen()) {
+  boolean authenticate(String user, LoginMethod method, Socket socket) throws IOException {
+    if (method == LoginMethod.TRUST) {
       return false;
     }
-    if (!Access.certifies(commonName(socket), user)) {
+    if (method != LoginMethod.CERTIFICATE) {
       password(user, socket);
     }
     access.admit(user, socket.getInetAddress().getHostAddress());

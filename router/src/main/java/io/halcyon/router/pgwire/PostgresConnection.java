@@ -3,8 +3,10 @@ package io.halcyon.router.pgwire;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
 import io.halcyon.router.activity.OpenSession;
+import io.halcyon.router.audit.LoginMethod;
 import io.halcyon.router.sql.SqlServices;
 import io.halcyon.rpc.tls.Tls;
 import io.halcyon.sql.context.Client.ClientGone;
@@ -132,23 +134,28 @@ final class PostgresConnection implements OpenSession.Control {
   }
 
   void run() {
+    Access access = server.services().sql().access();
+    var login = new PendingLogin(access, accepted, processId);
     try {
       socket.setTcpNoDelay(true);
       KeepAlive.probe(accepted, server.config().keepAlive());
       socket.setSoTimeout((int) server.config().startupTimeout().toMillis());
       StartupParameters parameters = startup();
       if (parameters != null) {
+        var authentication = new Authentication(access, reader, writer);
+        LoginMethod method = authentication.method(parameters.user(), socket);
+        login.claim(parameters, method);
         try (var _ = server.admit()) {
-          boolean authenticated =
-              new Authentication(server.services().sql().access(), reader, writer)
-                  .authenticate(parameters.user(), socket);
+          login.setAuthenticated(authentication.authenticate(parameters.user(), method, socket));
           socket.setSoTimeout(0);
-          serve(parameters, authenticated);
+          serve(parameters, login);
         }
       }
     } catch (ClientGone | IOException e) {
+      login.ended(e);
       log.atDebug().setCause(e).log("connection ended");
     } catch (SqlError e) {
+      login.refused(e);
       fatal(e);
     } finally {
       // Over TLS, this first sends `close_notify`.
@@ -253,11 +260,10 @@ final class PostgresConnection implements OpenSession.Control {
     }
   }
 
-  private void serve(StartupParameters parameters, boolean authenticated) throws IOException {
+  private void serve(StartupParameters parameters, PendingLogin login) throws IOException {
     SqlServices sql = server.services().sql();
     boolean replicates = parameters.replicates();
-    Caller caller =
-        new Caller(parameters.user(), authenticated, accepted.getInetAddress().getHostAddress());
+    Caller caller = login.caller();
     var connection =
         new ClientConnection(
             (InetSocketAddress) accepted.getRemoteSocketAddress(),
@@ -290,6 +296,7 @@ final class PostgresConnection implements OpenSession.Control {
                   client,
                   () -> new CopyBoth(reader, writer, client, sql.clock(), this::disconnect))
               : null;
+      login.succeeded(opened.identity().database());
       sendStartupResponse(client, opened.settings());
       NotificationSender notificationSender =
           new NotificationSender(

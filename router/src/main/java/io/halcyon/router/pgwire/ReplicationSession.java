@@ -3,10 +3,14 @@ package io.halcyon.router.pgwire;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.RunningStatement;
+import io.halcyon.router.audit.Outcomes;
 import io.halcyon.router.replication.ReplicationCommand;
 import io.halcyon.router.replication.ReplicationCommand.SnapshotAction;
 import io.halcyon.router.replication.ReplicationCommandParser;
 import io.halcyon.router.replication.WalSenders;
+import io.halcyon.sql.audit.AuditAttempt;
+import io.halcyon.sql.audit.AuditClass;
+import io.halcyon.sql.audit.AuditEvent;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.context.ReplicationSlots;
 import io.halcyon.sql.context.SnapshotName;
@@ -59,11 +63,21 @@ final class ReplicationSession {
     senders.requireReplication(session.identity());
     switch (command) {
       case ReplicationCommand.IdentifySystem _ -> identify();
-      case ReplicationCommand.CreateSlot create -> create(create);
-      case ReplicationCommand.DropSlot drop -> drop(drop);
-      case ReplicationCommand.Start start -> start(start);
+      case ReplicationCommand.CreateSlot create ->
+          Outcomes.run(attempt("CREATE_REPLICATION_SLOT", create.name()), () -> create(create));
+      case ReplicationCommand.DropSlot drop ->
+          Outcomes.run(attempt("DROP_REPLICATION_SLOT", drop.name()), () -> drop(drop));
+      case ReplicationCommand.Start start ->
+          Outcomes.run(attempt("START_REPLICATION", start.slot()), () -> start(start));
     }
     return true;
+  }
+
+  private AuditAttempt attempt(String command, String slot) {
+    return session
+        .identity()
+        .auditHook()
+        .attempt(AuditEvent.of(AuditClass.FEED, command, "slot " + slot));
   }
 
   /// Waits until the connection's thread may read the next message.

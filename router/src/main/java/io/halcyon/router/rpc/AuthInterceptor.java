@@ -12,7 +12,8 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
-import io.halcyon.router.access.RequestCategory;
+import io.halcyon.router.audit.Actor;
+import io.halcyon.router.audit.LoginMethod;
 import io.halcyon.rpc.CallGuard;
 import io.halcyon.rpc.ClientAddress;
 import io.halcyon.rpc.EventLoops;
@@ -24,23 +25,20 @@ import io.halcyon.sql.error.SqlError;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/// Authenticates and authorizes gRPC calls. Looking up a role may block, so the check runs on its
-/// own thread, and the call then starts on its event loop. Thread-safe.
+/// Authenticates, authorizes and audits gRPC calls by their {@link CallPolicies}. Looking up a role
+/// may block, so the check runs on its own thread, and the call then starts on its event loop.
+/// Thread-safe.
 final class AuthInterceptor implements ServerInterceptor {
   private static final Context.Key<Caller> CALLER =
       Context.keyWithDefault("caller", Caller.ANONYMOUS);
-  private static final Set<String> PUBLIC_SERVICES =
-      Set.of("grpc.health.v1.Health", "grpc.reflection.v1.ServerReflection");
-  private static final Set<String> ADMIN_METHODS =
-      Set.of("ListTransactions", "GetTransaction", "AbortTransaction");
+  private static final Context.Key<Actor> ACTOR = Context.key("actor");
 
   private final Access access;
   private final EventLoops loops;
@@ -55,15 +53,30 @@ final class AuthInterceptor implements ServerInterceptor {
     return CALLER.get();
   }
 
+  /// Returns the actor of the current call, which its service records.
+  static Actor actor() {
+    return Objects.requireNonNull(ACTOR.get());
+  }
+
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    String service = String.valueOf(call.getMethodDescriptor().getServiceName());
-    if (access.isOpen() || PUBLIC_SERVICES.contains(service)) {
-      return next.startCall(call, headers);
+    CallPolicy policy = CallPolicies.of(call.getMethodDescriptor().getFullMethodName());
+    if (policy == null) {
+      if (CallPolicies.isPublic(call.getMethodDescriptor().getServiceName())) {
+        return next.startCall(call, headers);
+      }
+      throw new IllegalStateException("the call has no policy");
     }
-    RequestCategory category =
-        categoryOf(service, String.valueOf(call.getMethodDescriptor().getBareMethodName()));
+    if (access.isOpen()) {
+      ConnectionAudit connection = ConnectionAudit.of(call);
+      if (connection.isFirstTrustedCall()) {
+        access.trail().login(connection.actor(unverified(call, "")), LoginMethod.TRUST, true);
+      }
+      return policy.recording() == CallPolicy.Recording.NONE
+          ? next.startCall(call, headers)
+          : audited(policy, unverified(call, ""), next).startCall(call, headers);
+    }
     BufferingListener<Q> waiting = new BufferingListener<>();
     Executor loop = loops.here();
     Context outer = Context.current();
@@ -72,15 +85,18 @@ final class AuthInterceptor implements ServerInterceptor {
         () -> {
           Runnable then;
           try {
-            Caller caller = authenticate(call, headers);
-            access.require(caller, category);
+            Caller caller = logIn(call, headers);
+            authorize(call, caller, policy);
             Context context = outer.withValue(CALLER, caller);
-            then = () -> waiting.begin(Contexts.interceptCall(context, call, headers, next));
+            ServerCallHandler<Q, A> handler = audited(policy, caller, next);
+            then = () -> waiting.begin(Contexts.interceptCall(context, call, headers, handler));
           } catch (SqlError refused) {
             Status status =
-                (refused.sqlState().equals(SqlState.INSUFFICIENT_PRIVILEGE)
-                        ? Status.PERMISSION_DENIED
-                        : Status.UNAUTHENTICATED)
+                (switch (refused.sqlState()) {
+                      case SqlState.INSUFFICIENT_PRIVILEGE -> Status.PERMISSION_DENIED;
+                      case SqlState.IO_ERROR -> Status.UNAVAILABLE;
+                      default -> Status.UNAUTHENTICATED;
+                    })
                     .withDescription(refused.getMessage());
             then = () -> call.close(status, new Metadata());
           } catch (HalcyonException e) {
@@ -91,26 +107,64 @@ final class AuthInterceptor implements ServerInterceptor {
     return waiting;
   }
 
-  private static RequestCategory categoryOf(String service, String method) {
-    return switch (service) {
-      case "halcyon.v1.Sql", "halcyon.v1.Feeds" -> RequestCategory.SQL;
-      case "halcyon.v1.Kv", "halcyon.v1.Leases", "halcyon.v1.Locks" -> RequestCategory.KEY_VALUE;
-      case "halcyon.v1.Transactions" ->
-          ADMIN_METHODS.contains(method)
-              ? RequestCategory.ADMINISTRATION
-              : RequestCategory.KEY_VALUE;
-      default -> RequestCategory.ADMINISTRATION;
+  private <Q, A> ServerCallHandler<Q, A> audited(
+      CallPolicy policy, Caller caller, ServerCallHandler<Q, A> next) {
+    return switch (policy.recording()) {
+      case NONE -> next;
+      case BY_SERVICE ->
+          (call, headers) ->
+              Contexts.interceptCall(
+                  Context.current().withValue(ACTOR, ConnectionAudit.of(call).actor(caller)),
+                  call,
+                  headers,
+                  next);
+      case EACH, START, SERIES ->
+          (call, headers) ->
+              new AuditedCall<>(
+                      call, access.trail(), policy, ConnectionAudit.of(call).actor(caller))
+                  .start(headers, next, loops.here());
     };
   }
 
-  private Caller authenticate(ServerCall<?, ?> call, Metadata headers) {
-    String from = ClientAddress.host(call);
-    Optional<Login> login = GrpcSecurity.login(headers);
-    if (login.isPresent()) {
-      return access.admit(login.get(), from);
+  private static Caller unverified(ServerCall<?, ?> call, String name) {
+    return new Caller(name, false, ClientAddress.host(call));
+  }
+
+  private void authorize(ServerCall<?, ?> call, Caller caller, CallPolicy policy) {
+    try {
+      access.require(caller, policy.category());
+    } catch (SqlError refused) {
+      access
+          .trail()
+          .refused(
+              ConnectionAudit.of(call).actor(caller),
+              policy.event(),
+              AuditedCall.outcome(Status.Code.PERMISSION_DENIED));
+      throw refused;
     }
-    SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-    String name = session == null ? "" : commonName(session);
+  }
+
+  private Caller logIn(ServerCall<?, ?> call, Metadata headers) {
+    Login login = GrpcSecurity.login(headers).orElse(null);
+    String name = login == null ? commonName(call) : login.user();
+    LoginMethod method =
+        login != null
+            ? LoginMethod.PASSWORD
+            : name.isEmpty() ? LoginMethod.NONE : LoginMethod.CERTIFICATE;
+    ConnectionAudit connection = ConnectionAudit.of(call);
+    Caller caller;
+    try {
+      String from = ClientAddress.host(call);
+      caller = login == null ? admitCertified(name, from) : access.admit(login, from);
+    } catch (SqlError refused) {
+      access.trail().loginRefused(connection.actor(unverified(call, name)), method, refused);
+      throw refused;
+    }
+    connection.login(caller, method, () -> access.isAdministrator(caller));
+    return caller;
+  }
+
+  private Caller admitCertified(String name, String from) {
     if (name.isEmpty()) {
       throw new SqlError(
           SqlState.INVALID_AUTHORIZATION,
@@ -120,9 +174,11 @@ final class AuthInterceptor implements ServerInterceptor {
     return PeerRole.isMember(name) ? access.admitMember(from) : access.admit(name, from);
   }
 
-  private static String commonName(SSLSession session) {
+  private static String commonName(ServerCall<?, ?> call) {
+    SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
     try {
-      return session.getPeerCertificates()[0] instanceof X509Certificate certificate
+      return session != null
+              && session.getPeerCertificates()[0] instanceof X509Certificate certificate
           ? PeerRole.commonName(certificate)
           : "";
     } catch (SSLPeerUnverifiedException none) {

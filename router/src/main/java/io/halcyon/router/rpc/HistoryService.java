@@ -92,7 +92,7 @@ final class HistoryService extends HistoryGrpc.HistoryImplBase {
           new Erasure(
               services,
               request,
-              AuthInterceptor.caller(),
+              AuthInterceptor.actor(),
               text -> observer.onNext(EraseResponse.newBuilder().setProgress(text).build()));
       onCancel(observer, erasure::cancel);
       serve(observer, () -> EraseResponse.newBuilder().setResult(erasure.run()).build());

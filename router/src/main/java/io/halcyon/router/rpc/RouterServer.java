@@ -96,6 +96,7 @@ public final class RouterServer implements AutoCloseable {
     RpcServer server =
         RpcServer.builder(config, loops)
             .connectionAgeMax(connectionAgeMax)
+            .filter(ConnectionAudit.filter(access.trail()))
             .intercept(new TracedCalls(services.tracing()))
             .intercept(new AuthInterceptor(access, loops))
             .service(

@@ -3,6 +3,7 @@ package io.halcyon.router.sql;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
 import io.halcyon.router.activity.OpenSession;
+import io.halcyon.router.audit.Protocol;
 import io.halcyon.sql.context.Client;
 import io.halcyon.sql.context.ClientConnection;
 import io.halcyon.sql.engine.cron.RunSessions;
@@ -33,7 +34,7 @@ public record ScheduledSessions(SqlServices services) implements RunSessions {
   @Override
   public Session open(
       String user, boolean hasRole, String database, int processId, Runnable onCancel) {
-    Caller caller = new Caller(user, hasRole, "");
+    Caller caller = new Caller(user, hasRole, "", Protocol.JOB);
     Access.SessionSlot slot = services.access().acquireSessionSlot(caller);
     try {
       Signals signals = new Signals(onCancel);

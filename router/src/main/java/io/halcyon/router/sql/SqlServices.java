@@ -5,7 +5,11 @@ import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.OpenSessions;
+import io.halcyon.router.audit.Outcomes;
+import io.halcyon.router.audit.Protocol;
 import io.halcyon.router.peers.ClusterSessions;
+import io.halcyon.sql.audit.AuditClass;
+import io.halcyon.sql.audit.AuditEvent;
 import io.halcyon.sql.auth.login.SessionStartup;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.context.AuditAndQuotaHook;
@@ -20,6 +24,7 @@ import io.halcyon.sql.session.Timeouts;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.settings.SystemSettings;
 import io.halcyon.sql.text.scalar.Calendar;
+import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.function.IntSupplier;
 
@@ -68,7 +73,25 @@ public record SqlServices(
   }
 
   SessionStartup admit(Caller caller, String database) {
-    return engine.admit(database, caller.name(), caller.authenticated());
+    try {
+      return engine.admit(database, caller.name(), caller.authenticated());
+    } catch (SqlError refused) {
+      // The login of a gRPC connection has no database.
+      if (caller.protocol() == Protocol.GRPC) {
+        AuditEvent event = AuditEvent.of(AuditClass.LOGIN, "CONNECT", "");
+        access.trail().refused(caller.actor("", database), event, Outcomes.of(refused));
+      }
+      throw refused;
+    }
+  }
+
+  /// Without TLS, a gRPC caller has no address.
+  private static Caller located(Caller caller, ClientConnection connection) {
+    InetSocketAddress client = connection.client();
+    return client == null || !caller.from().isEmpty()
+        ? caller
+        : new Caller(
+            caller.name(), caller.authenticated(), client.getHostString(), caller.protocol());
   }
 
   /// Creates the session of a client that has been admitted, without listing it.
@@ -83,7 +106,7 @@ public record SqlServices(
     settings.sources(startup.sources(requestedSettings));
     settings.locale(found.collation());
     settings.follow(system);
-    AuditAndQuotaHook auditHook = access.oversight(caller, found);
+    AuditAndQuotaHook auditHook = access.sessionHook(located(caller, connection), processId, found);
     Identity identity =
         new Identity(
             caller.name(),

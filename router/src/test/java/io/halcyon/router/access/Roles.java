@@ -2,6 +2,7 @@ package io.halcyon.router.access;
 
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.testing.FakeClock;
+import io.halcyon.router.audit.AuditTrail;
 import io.halcyon.sql.auth.login.ScramVerifier;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.RoleDescriptor;
@@ -18,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 /// A catalog with the user `alice`, whose rights on keys a test changes.
 public final class Roles {
   public static final Caller ALICE = new Caller("alice", true, "10.0.0.1");
+  private static final AuditTrail TRAIL = AuditTrail.start(1, "test", new FakeClock());
 
   final FakeClock clock = new FakeClock();
-  final Access access = new Access(this::catalog, clock, false, false);
+  final Access access = new Access(this::catalog, clock, false, TRAIL, false);
   private RoleDescriptor alice = RoleDescriptor.of(20_000, "alice", Set.of(Attribute.LOGIN));
   private volatile CatalogSnapshot catalog = new CatalogSnapshot(0, List.of(alice));
   private volatile @Nullable HalcyonException broken;

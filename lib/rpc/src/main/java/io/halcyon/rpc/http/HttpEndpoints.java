@@ -26,6 +26,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -68,10 +69,16 @@ public final class HttpEndpoints implements AutoCloseable {
     Optional<HttpPage> refusal(@Nullable Login login, String from);
   }
 
+  /// The sender of a request.
+  ///
+  /// @param login verified only if the server has a {@link Gate}
+  /// @param from the IP address
+  public record Client(@Nullable Login login, String from) {}
+
   private final HttpServer server;
   private final ExecutorService executor;
-  private final Map<String, Function<URI, HttpPage>> pages;
-  private final Map<String, Function<URI, HttpPage>> actions;
+  private final Map<String, BiFunction<URI, Client, HttpPage>> pages;
+  private final Map<String, BiFunction<URI, Client, HttpPage>> actions;
   private final Set<String> localPaths;
   private final Gate gate;
   private final ClientWaits waits;
@@ -148,7 +155,7 @@ public final class HttpEndpoints implements AutoCloseable {
   private HttpPage answer(HttpExchange exchange) {
     String method = exchange.getRequestMethod();
     String path = exchange.getRequestURI().getPath();
-    Function<URI, HttpPage> page = actions.get(path);
+    BiFunction<URI, Client, HttpPage> page = actions.get(path);
     if (page == null) {
       if (!method.equals("GET") && !method.equals("HEAD")) {
         return HttpPage.text(405, "only GET and HEAD\n");
@@ -169,8 +176,9 @@ public final class HttpEndpoints implements AutoCloseable {
     try {
       Optional<Login> login =
           Login.ofHeader(exchange.getRequestHeaders().getFirst("Authorization"));
-      Optional<HttpPage> refusal = gate.refusal(login.orElse(null), from.getHostAddress());
-      return refusal.isPresent() ? refusal.get() : page.apply(exchange.getRequestURI());
+      Client client = new Client(login.orElse(null), from.getHostAddress());
+      Optional<HttpPage> refusal = gate.refusal(client.login(), client.from());
+      return refusal.isPresent() ? refusal.get() : page.apply(exchange.getRequestURI(), client);
     } catch (RuntimeException e) {
       log.atWarn().addKeyValue("path", path).setCause(e).log("page failed");
       return HttpPage.text(500, "internal error\n");
@@ -206,8 +214,8 @@ public final class HttpEndpoints implements AutoCloseable {
 
   /// Collects the pages; not thread-safe.
   public static final class Builder {
-    private final Map<String, Function<URI, HttpPage>> pages = new TreeMap<>();
-    private final Map<String, Function<URI, HttpPage>> actions = new TreeMap<>();
+    private final Map<String, BiFunction<URI, Client, HttpPage>> pages = new TreeMap<>();
+    private final Map<String, BiFunction<URI, Client, HttpPage>> actions = new TreeMap<>();
     private final Set<String> localPaths = new TreeSet<>();
     private Gate gate = (login, from) -> Optional.empty();
     private @Nullable Tls tls;
@@ -268,20 +276,21 @@ public final class HttpEndpoints implements AutoCloseable {
       if (!path.startsWith("/")) {
         throw new IllegalArgumentException("path must begin with a slash: " + path);
       }
-      pages.put(path, page);
+      pages.put(path, (uri, client) -> page.apply(uri));
       return this;
     }
 
     /// Serves a state-changing action at exactly this path. It requires POST with a
     /// `Halcyon-Action` header.
     public Builder action(String path, Supplier<HttpPage> action) {
-      actions.put(path, uri -> action.get());
+      actions.put(path, (uri, client) -> action.get());
       return this;
     }
 
     /// Serves an action that takes one query parameter, which is empty if the request has none.
-    public Builder action(String path, String parameter, Function<String, HttpPage> action) {
-      actions.put(path, uri -> action.apply(parameter(uri, parameter)));
+    public Builder action(
+        String path, String parameter, BiFunction<Client, String, HttpPage> action) {
+      actions.put(path, (uri, client) -> action.apply(client, parameter(uri, parameter)));
       return this;
     }
 

@@ -18,13 +18,14 @@ public record AuditEvent(
   private static final Set<String> RESERVED =
       Set.of(
           ("time level message logger thread error router seq id user role authenticated from"
-                  + " protocol session database class did object outcome sqlstate status occurred")
+                  + " protocol session database class did object outcome sqlstate status occurred"
+                  + " continued")
               .split(" ", -1));
 
   public AuditEvent {
     for (String name : details.keySet()) {
       if (RESERVED.contains(name)
-          || !name.chars().allMatch(c -> c == '_' || (c >= 'a' && c <= 'z'))) {
+          || !name.chars().allMatch(c -> c == '_' || (c < 128 && Character.isLetter(c)))) {
         throw new IllegalArgumentException("an audit record cannot have a field named " + name);
       }
     }
@@ -33,6 +34,11 @@ public record AuditEvent(
 
   public static AuditEvent of(AuditClass auditClass, String action, String object) {
     return new AuditEvent(auditClass, action, object, "", Map.of());
+  }
+
+  /// Returns this event with an object.
+  public AuditEvent on(String names) {
+    return new AuditEvent(auditClass, action, names, role, details);
   }
 
   /// Returns this event with a current role.

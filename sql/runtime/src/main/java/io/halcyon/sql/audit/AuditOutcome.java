@@ -8,6 +8,7 @@ import io.halcyon.core.failure.SqlState;
 public record AuditOutcome(Kind kind, String code) {
   public static final AuditOutcome SUCCEEDED = new AuditOutcome(Kind.SUCCEEDED, "");
   public static final AuditOutcome ROLLED_BACK = new AuditOutcome(Kind.ROLLED_BACK, "");
+  public static final AuditOutcome INTERRUPTED = new AuditOutcome(Kind.INTERRUPTED, "");
   public static final AuditOutcome UNKNOWN = new AuditOutcome(Kind.UNKNOWN, "");
 
   public enum Kind {
@@ -18,6 +19,8 @@ public record AuditOutcome(Kind kind, String code) {
     FAILED,
     /// The statement succeeded, but its transaction or savepoint was rolled back.
     ROLLED_BACK,
+    /// A job was paused or cancelled, or has passed to another router.
+    INTERRUPTED,
     /// The action may or may not have taken effect.
     UNKNOWN
   }
