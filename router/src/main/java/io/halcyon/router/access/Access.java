@@ -8,6 +8,7 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.load.BackgroundTimer;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.rpc.tls.Login;
 import io.halcyon.rpc.tls.PeerRole;
 import io.halcyon.sql.auth.login.PasswordHashes;
@@ -18,6 +19,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
+import io.halcyon.sql.catalog.Tenants;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.error.SqlError;
 import java.nio.ByteBuffer;
@@ -399,6 +401,10 @@ public final class Access {
         }
       }
     };
+  }
+
+  Tenant keyValueTenant(Caller caller) {
+    return Tenants.of(lastRoles().catalog(), 0, caller.name());
   }
 
   boolean isAudited() {

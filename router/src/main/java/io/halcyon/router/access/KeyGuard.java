@@ -3,6 +3,7 @@ package io.halcyon.router.access;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.idempotency.RequestFingerprint;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.rpc.CallGuard;
 import io.halcyon.sql.auth.privilege.KeyAccess;
 import io.halcyon.sql.auth.privilege.KeyPrivileges;
@@ -21,11 +22,18 @@ public final class KeyGuard {
   private final @Nullable Access accessControl;
   private final Caller caller;
   private final long role;
+  private final Tenant tenant;
 
   KeyGuard(@Nullable Access accessControl, Caller caller) {
     this.accessControl = accessControl;
     this.caller = caller;
     this.role = RequestFingerprint.role(caller.name());
+    this.tenant = accessControl == null ? new Tenant(0, 0) : accessControl.keyValueTenant(caller);
+  }
+
+  /// Returns the tenant to which the caller's requests are charged.
+  public Tenant tenant() {
+    return tenant;
   }
 
   /// Returns the caller's role in the form that request ids are bound to.

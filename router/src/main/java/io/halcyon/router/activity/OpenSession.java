@@ -14,6 +14,7 @@ import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.SessionState;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
+import io.halcyon.sql.statement.CurrentTenant;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.StackDepth;
 import io.halcyon.sql.storage.TableUses;
@@ -79,6 +80,7 @@ public final class OpenSession implements AutoCloseable {
   private final long openedMillis;
   private final RequestMemory memory;
   private final SessionTraces traces;
+  private final CurrentTenant.Scope charged;
   private final TableUses tables = new TableUses();
   private IntConsumer endTransactions = _ -> {};
   private volatile boolean closed;
@@ -117,6 +119,7 @@ public final class OpenSession implements AutoCloseable {
     markIdle(false);
     session.setCancelCallback(this::notifyCancelled);
     OF_THREAD.set(this);
+    this.charged = CurrentTenant.enter(identity.tenant());
   }
 
   /// Runs a blocking wait. If the calling thread serves a session whose request has been cancelled,
@@ -398,6 +401,7 @@ public final class OpenSession implements AutoCloseable {
     closed = true;
     memory.reservation().close();
     OF_THREAD.remove();
+    charged.close();
     try {
       endTransactions.accept(identity.processId());
     } finally {

@@ -8,6 +8,7 @@ import io.halcyon.router.activity.OpenSessions;
 import io.halcyon.router.peers.ClusterSessions;
 import io.halcyon.sql.auth.login.SessionStartup;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.Tenants;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.ClientConnection;
 import io.halcyon.sql.engine.SqlEngine;
@@ -92,7 +93,8 @@ public record SqlServices(
             processId,
             caller.authenticated(),
             auditHook,
-            connection);
+            connection,
+            Tenants.of(startup.catalog(), found.id(), caller.name()));
     SqlSession session = unlisted(settings, identity);
     SuperuserStatus.follow(session, startup.catalog());
     session.statistics().countIn(engine.counters());

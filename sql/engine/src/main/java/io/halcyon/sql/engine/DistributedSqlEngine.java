@@ -155,7 +155,8 @@ public final class DistributedSqlEngine implements SqlEngine {
               spreader().onUse();
             });
     this.backfills = new Backfills(storage, catalogs, statistics, clock, memory);
-    this.jobControl = new JobControl(storage, new JobRunners(storage, config.jobLease()));
+    this.jobControl =
+        new JobControl(storage, new JobRunners(storage, config.jobLease(), catalogs::cached));
     this.rebuilds = new IndexRebuilds(storage, catalogs, clock);
     this.migrated =
         new MigratedIndexes(

@@ -1,5 +1,6 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.ClientConnection;
 
@@ -8,6 +9,7 @@ import io.halcyon.sql.context.ClientConnection;
 /// @param database the name that the database `databaseId` had when the session began
 /// @param authenticated whether the user was authenticated; otherwise the name is trusted
 /// @param auditHook the hook that audits the user's actions and enforces quotas
+/// @param tenant the database and login role to which the session's work is charged
 public record Identity(
     String user,
     String database,
@@ -15,8 +17,9 @@ public record Identity(
     int processId,
     boolean authenticated,
     AuditAndQuotaHook auditHook,
-    ClientConnection connection) {
-  /// The identity of a session that has no client on the network.
+    ClientConnection connection,
+    Tenant tenant) {
+  /// The identity of a session that the engine opens for itself.
   public Identity(
       String user,
       String database,
@@ -24,6 +27,14 @@ public record Identity(
       int processId,
       boolean authenticated,
       AuditAndQuotaHook auditHook) {
-    this(user, database, databaseId, processId, authenticated, auditHook, ClientConnection.local());
+    this(
+        user,
+        database,
+        databaseId,
+        processId,
+        authenticated,
+        auditHook,
+        ClientConnection.local(),
+        Tenant.SYSTEM);
   }
 }

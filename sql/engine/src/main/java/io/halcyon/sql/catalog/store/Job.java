@@ -3,11 +3,13 @@ package io.halcyon.sql.catalog.store;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableMove;
+import io.halcyon.sql.catalog.Tenants;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.FixedIdentity;
 import io.halcyon.sql.context.SessionContext;
@@ -164,6 +166,11 @@ public record Job(
           session.extraFloatDigits(),
           session.transactionMicros(),
           settings);
+    }
+
+    /// Returns the tenant to which the job's work is charged.
+    public Tenant tenant(CatalogSnapshot catalog) {
+      return Tenants.of(catalog, databaseId, user);
     }
 
     /// Returns a table's owner with default settings, for a job that no session has asked for.

@@ -3,10 +3,12 @@ package io.halcyon.sql.engine.job;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.sql.ast.MaintenanceStatement.StartJob;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobKind;
 import io.halcyon.sql.catalog.store.JobListing;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.statement.CurrentTenant;
 import io.halcyon.sql.storage.Storage;
 import java.time.Duration;
 import java.util.List;
@@ -15,6 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +32,7 @@ public final class JobRunners implements AutoCloseable {
 
   private final Storage storage;
   private final Duration leaseDuration;
+  private final Supplier<CatalogSnapshot> catalog;
   private final Map<String, Consumer<JobLease>> byKind = new ConcurrentHashMap<>();
   private final Map<Integer, Running> running = new ConcurrentHashMap<>();
   private final List<Runnable> searchListeners = new CopyOnWriteArrayList<>();
@@ -38,7 +42,9 @@ public final class JobRunners implements AutoCloseable {
 
   private record Running(JobLease lease, Thread thread) {}
 
-  public JobRunners(Storage storage, Duration leaseDuration) {
+  /// @param catalog supplies a recent catalog, without blocking
+  public JobRunners(Storage storage, Duration leaseDuration, Supplier<CatalogSnapshot> catalog) {
+    this.catalog = catalog;
     this.storage = storage;
     this.leaseDuration = leaseDuration;
   }
@@ -125,7 +131,8 @@ public final class JobRunners implements AutoCloseable {
         Thread.ofVirtual()
             .name("halcyon-sql-job-" + job.id())
             .unstarted(() -> {
-              try (lease) {
+              try (lease;
+                  var _ = CurrentTenant.enter(job.asker().tenant(catalog.get()))) {
                 runner.accept(lease);
               } finally {
                 running.remove(job.id(), new Running(lease, Thread.currentThread()));

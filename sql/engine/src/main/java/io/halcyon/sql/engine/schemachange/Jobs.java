@@ -4,6 +4,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
@@ -19,6 +20,7 @@ import io.halcyon.sql.engine.job.JobRunners;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.statement.CurrentTenant;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.table.backfill.BackfillPlan;
@@ -312,7 +314,11 @@ public final class Jobs implements AutoCloseable {
           }
           timeout.requireUncancelled();
         };
-    try (JobAttempt attempt = attempts.create(lease, checkCancelled)) {
+    // The submitter's own thread is already charged to its login role.
+    Tenant own = CurrentTenant.get();
+    Tenant tenant = own.equals(Tenant.SYSTEM) ? lease.job().asker().tenant(catalogs.cached()) : own;
+    try (var _ = CurrentTenant.enter(tenant);
+        JobAttempt attempt = attempts.create(lease, checkCancelled)) {
       SqlError problem = errorOf(attempt);
       return new Outcome(problem, attempt.drawn());
     }
