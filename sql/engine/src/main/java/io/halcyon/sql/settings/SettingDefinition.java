@@ -2,6 +2,7 @@ package io.halcyon.sql.settings;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.text.scalar.SettingUnits;
 import io.halcyon.sql.type.CatalogResource;
 import java.math.BigDecimal;
 import java.math.RoundingMode;

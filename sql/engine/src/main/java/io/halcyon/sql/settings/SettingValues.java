@@ -15,6 +15,7 @@ import io.halcyon.sql.plan.optimizer.PlanCacheMode;
 import io.halcyon.sql.search.Configuration;
 import io.halcyon.sql.text.Trigrams;
 import io.halcyon.sql.text.scalar.Encoding;
+import io.halcyon.sql.text.scalar.SettingUnits;
 import io.halcyon.sql.text.scalar.XmlText;
 import java.math.BigDecimal;
 import java.time.Duration;

@@ -34,6 +34,7 @@ public final class StatisticsCache implements KnownStatistics {
 
   private final Storage storage;
   private final PhysicalClock clock;
+  private final StorageMeter meter;
   private final AtomicBoolean reading = new AtomicBoolean();
   private final Set<Entry> failed = ConcurrentHashMap.newKeySet();
   private volatile Map<Long, Entry> cached = new ConcurrentHashMap<>();
@@ -62,7 +63,13 @@ public final class StatisticsCache implements KnownStatistics {
   public StatisticsCache(Storage storage, PhysicalClock clock) {
     this.storage = storage;
     this.clock = clock;
+    this.meter = new StorageMeter(storage);
     this.readAgainNanos = clock.monotonicNanos();
+  }
+
+  /// Returns this process's measurements of stored bytes.
+  public StorageMeter meter() {
+    return meter;
   }
 
   /// Never blocks.

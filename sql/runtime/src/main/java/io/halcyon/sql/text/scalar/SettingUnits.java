@@ -1,4 +1,4 @@
-package io.halcyon.sql.settings;
+package io.halcyon.sql.text.scalar;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Converts the values of settings between units of memory or of time. Stateless.
-final class SettingUnits {
+public final class SettingUnits {
   private static final Pattern QUANTITY =
       Pattern.compile(
           "([-+]?(?:\\d{1,20}(?:\\.\\d{0,20})?|\\.\\d{1,20})(?:[eE][-+]?\\d{1,3})?)\\s*([a-zA-Z]*)");
@@ -36,7 +36,7 @@ final class SettingUnits {
 
   /// Converts a quantity to `unit`, which may be empty. Returns null if the text is malformed or
   /// has an incompatible unit.
-  static @Nullable BigDecimal parse(String text, String unit) {
+  public static @Nullable BigDecimal parse(String text, String unit) {
     Matcher quantity = QUANTITY.matcher(text.strip());
     if (!quantity.matches()) {
       return null;
@@ -55,7 +55,7 @@ final class SettingUnits {
   }
 
   /// Returns a positive value in the largest unit that keeps it whole, and any other unchanged.
-  static String format(String value, String unit) {
+  public static String format(String value, String unit) {
     Long size = scale(unit).get(unit);
     if (size == null || new BigDecimal(value).signum() <= 0) {
       return value;
