@@ -1,0 +1,7 @@
+package io.halcyon.sql.catalog.store;
+
+/// Gives system views the sizes of all databases and owners, without privilege checks.
+public interface StoredBytesListing {
+  /// Blocks.
+  StoredBytes storedBytes();
+}
