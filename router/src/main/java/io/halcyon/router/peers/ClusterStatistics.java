@@ -85,12 +85,17 @@ public final class ClusterStatistics implements StatisticsSource, AutoCloseable 
           case STATEMENTS -> Kind.STATEMENTS;
           case DATABASES -> Kind.DATABASES;
           case OBJECTS -> Kind.OBJECTS;
+          case USAGE -> Kind.PING;
         };
+    boolean withUsage = scope == Scope.USAGE;
     acquireReport();
     try {
-      Round round = broadcast(question(kind).setDatabase(database));
+      Round round = broadcast(question(kind).setDatabase(database).setWithUsage(withUsage));
       StatisticsReport report = local.report(scope, database);
       round.answers.forEach(answer -> StatisticsCodec.addTo(report, answer));
+      if (withUsage && !round.answers.stream().allMatch(StatisticsAnswer::getWithUsage)) {
+        report.lacks("routers of an earlier release");
+      }
       round.silent.forEach(report::lacks);
       report.incompleteBefore(round.lostMillis);
       return report;
@@ -172,7 +177,9 @@ public final class ClusterStatistics implements StatisticsSource, AutoCloseable 
     int database = question.getDatabase();
     switch (question.getKind()) {
       case PING -> {
-        // The response carries only the id.
+        if (question.getWithUsage()) {
+          StatisticsCodec.write(local.report(Scope.USAGE, 0), answer.setWithUsage(true));
+        }
       }
       case STATEMENTS -> StatisticsCodec.write(local.report(Scope.STATEMENTS, database), answer);
       case DATABASES -> StatisticsCodec.write(local.report(Scope.DATABASES, database), answer);

@@ -1,9 +1,12 @@
 package io.halcyon.router.peers;
 
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.proto.internal.v1.StatisticsAnswer;
 import io.halcyon.sql.monitor.ObjectKey;
 import io.halcyon.sql.monitor.StatementKey;
 import io.halcyon.sql.monitor.StatisticsReport;
+import io.halcyon.sql.monitor.Usage;
+import io.halcyon.sql.monitor.Work;
 
 /// Converts between a router's statistics and their message. Stateless.
 final class StatisticsCodec {
@@ -33,6 +36,31 @@ final class StatisticsCodec {
                     .setObject(key.object())
                     .addAllColumns(key.columns())
                     .addAllValues(counters.toList())));
+    report.tenants().forEach((tenant, usage) -> answer.addTenants(message(tenant, usage)));
+  }
+
+  private static StatisticsAnswer.OfTenant message(Tenant tenant, Usage usage) {
+    return StatisticsAnswer.OfTenant.newBuilder()
+        .setDatabase(tenant.database())
+        .setRole(tenant.role())
+        .setTotal(message(usage.total()))
+        .setPerMinute(message(usage.perMinute()))
+        .setRunning(usage.running())
+        .setMemoryBytes(usage.space().memoryBytes())
+        .setTemporaryBytes(usage.space().temporaryBytes())
+        .setResetMillis(usage.resetMillis())
+        .build();
+  }
+
+  private static StatisticsAnswer.Work message(Work work) {
+    return StatisticsAnswer.Work.newBuilder()
+        .setStatements(work.statements())
+        .setFailed(work.failed())
+        .setNanos(work.nanos())
+        .setRowsRead(work.rowsRead())
+        .setRowsWritten(work.rowsWritten())
+        .setSpilledBytes(work.spilledBytes())
+        .build();
   }
 
   static void addTo(StatisticsReport report, StatisticsAnswer answer) {
@@ -50,5 +78,25 @@ final class StatisticsCodec {
           new ObjectKey(each.getDatabase(), each.getObject(), each.getColumnsList()),
           each.getValuesList());
     }
+    for (StatisticsAnswer.OfTenant each : answer.getTenantsList()) {
+      report.add(
+          new Tenant(each.getDatabase(), each.getRole()),
+          new Usage(
+              work(each.getTotal()),
+              work(each.getPerMinute()),
+              each.getRunning(),
+              new Usage.Space(each.getMemoryBytes(), each.getTemporaryBytes()),
+              each.getResetMillis()));
+    }
+  }
+
+  private static Work work(StatisticsAnswer.Work message) {
+    return new Work(
+        message.getStatements(),
+        message.getFailed(),
+        message.getNanos(),
+        message.getRowsRead(),
+        message.getRowsWritten(),
+        message.getSpilledBytes());
   }
 }

@@ -3,12 +3,15 @@ package io.halcyon.sql.kernel;
 import static java.util.Objects.requireNonNull;
 
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.monitor.StatementKey;
 import io.halcyon.sql.monitor.StatisticsSource;
 import io.halcyon.sql.text.scalar.Calendar;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /// The functions that reset statistics, and others that monitoring tools call.
 final class StatisticsFunctions {
@@ -25,11 +28,7 @@ final class StatisticsFunctions {
                 (Long) requireNonNull(a[1]),
                 (Long) requireNonNull(a[2]),
                 session));
-    table.any(
-        "pg_stat_reset",
-        (_, session) ->
-            warnOfMissed(
-                forReset("pg_stat_reset", session).resetObject(database(session), 0), session));
+    table.any("pg_stat_reset", (_, session) -> resetDatabase(session));
     table.oneIn("pg_stat_reset_single_table_counters", StatisticsFunctions::resetObject);
     table.any(
         "pg_stat_reset_subscription_stats",
@@ -62,6 +61,17 @@ final class StatisticsFunctions {
         ? VOID
         : warnOfMissed(
             source.resetStatements(new StatementKey(name, (int) database, fingerprint)), session);
+  }
+
+  /// Key-value callers have no database, so their usage is reset with the default one.
+  private static String resetDatabase(SessionContext session) {
+    StatisticsSource source = forReset("pg_stat_reset", session);
+    int database = database(session);
+    Set<String> missed = new LinkedHashSet<>(source.resetObject(database, 0));
+    if (database == DatabaseDescriptor.FIRST_ID) {
+      missed.addAll(source.resetObject(0, 0));
+    }
+    return warnOfMissed(List.copyOf(missed), session);
   }
 
   private static String resetObject(Long oid, SessionContext session) {

@@ -1,5 +1,6 @@
 package io.halcyon.sql.monitor;
 
+import io.halcyon.core.tenant.Tenant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -11,12 +12,18 @@ public final class DatabaseCounters {
   private static final int PREDICATES_MAX = 1_000;
 
   private final int database;
+  private final UsageTable usage;
   private final Counters own = new Counters();
   private final Map<Integer, Counters> objects = new ConcurrentHashMap<>();
   private final Map<ObjectKey, Counters> predicates = new ConcurrentHashMap<>();
 
-  DatabaseCounters(int database) {
+  DatabaseCounters(int database, UsageTable usage) {
     this.database = database;
+    this.usage = usage;
+  }
+
+  public TenantUsage usageOf(Tenant tenant) {
+    return usage.of(tenant);
   }
 
   public Counters own() {

@@ -1,12 +1,14 @@
 package io.halcyon.sql.monitor;
 
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.tenant.Tenant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// All counters of one router (docs/internals/read-write-path.md#cumulative-statistics).
@@ -18,17 +20,24 @@ public final class LocalStatistics implements StatisticsSource {
   private final long startedMillis;
   private final StatementTable statements = new StatementTable();
   private final Map<Integer, DatabaseCounters> databases = new ConcurrentHashMap<>();
+  private final UsageTable usage;
   private volatile boolean enabled = true;
   private volatile int sizeAfterPruning;
 
   public LocalStatistics(PhysicalClock clock) {
     this.clock = clock;
     this.startedMillis = clock.millis();
+    this.usage = new UsageTable(clock);
   }
 
   /// Switches counting off. Called before the first session.
   public void disable() {
     enabled = false;
+    usage.disable();
+  }
+
+  public UsageTable usage() {
+    return usage;
   }
 
   public PhysicalClock clock() {
@@ -42,7 +51,7 @@ public final class LocalStatistics implements StatisticsSource {
 
   /// Returns null if counting is off.
   public @Nullable DatabaseCounters database(int id) {
-    return enabled ? databases.computeIfAbsent(id, DatabaseCounters::new) : null;
+    return enabled ? databases.computeIfAbsent(id, _ -> new DatabaseCounters(id, usage)) : null;
   }
 
   /// Returns the sum of some counters over all databases.
@@ -66,6 +75,8 @@ public final class LocalStatistics implements StatisticsSource {
       report.lacks("a router with router.sql.statistics=false");
     } else if (scope == Scope.STATEMENTS) {
       statements.addTo(report);
+    } else if (scope == Scope.USAGE) {
+      usage.addTo(report);
     } else {
       databases.forEach((id, counters) -> {
         report.add(new ObjectKey(id, 0), counters.own().toList());
@@ -85,15 +96,18 @@ public final class LocalStatistics implements StatisticsSource {
 
   @Override
   public List<String> resetObject(int database, int object) {
-    DatabaseCounters counters = database(database);
+    if (object == 0) {
+      usage.reset(database);
+    }
+    DatabaseCounters counters = database == 0 ? null : database(database);
     if (counters != null) {
       counters.reset(object, clock.millis());
     }
     return List.of();
   }
 
-  /// Removes the counters of dropped objects, if the number of counters has doubled since the last
-  /// pruning.
+  /// Removes the counters of dropped objects and roles, if the number of counters has doubled since
+  /// the last pruning.
   ///
   /// @param catalog reads which ids exist now
   public void prune(Supplier<IntPredicate> catalog) {
@@ -102,7 +116,13 @@ public final class LocalStatistics implements StatisticsSource {
     }
     // List the keys before reading the catalog, so that newer objects are not removed.
     Set<ObjectKey> keys = report(Scope.OBJECTS, 0).objects().keySet();
+    List<Tenant> tenants = usage.tenants();
     IntPredicate exists = catalog.get();
+    for (Tenant tenant : tenants) {
+      if (!IntStream.of(tenant.database(), tenant.role()).filter(id -> id != 0).allMatch(exists)) {
+        usage.removeUnlessInUse(tenant);
+      }
+    }
     for (ObjectKey key : keys) {
       DatabaseCounters counters = databases.get(key.database());
       if (!exists.test(key.database())) {
@@ -115,6 +135,6 @@ public final class LocalStatistics implements StatisticsSource {
   }
 
   private int size() {
-    return databases.values().stream().mapToInt(DatabaseCounters::size).sum();
+    return usage.size() + databases.values().stream().mapToInt(DatabaseCounters::size).sum();
   }
 }

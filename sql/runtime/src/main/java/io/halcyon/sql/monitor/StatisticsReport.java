@@ -1,5 +1,6 @@
 package io.halcyon.sql.monitor;
 
+import io.halcyon.core.tenant.Tenant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Objects;
 public final class StatisticsReport {
   private final Map<StatementKey, Statement> statements = new HashMap<>();
   private final Map<ObjectKey, Counters> objects = new HashMap<>();
+  private final Map<Tenant, Usage> tenants = new HashMap<>();
   private final List<String> missing = new ArrayList<>();
   private final long takenMillis;
   private long completeSinceMillis;
@@ -33,6 +35,10 @@ public final class StatisticsReport {
     objects.computeIfAbsent(key, _ -> new Counters()).addAll(values);
   }
 
+  public void add(Tenant tenant, Usage usage) {
+    tenants.merge(tenant, usage, Usage::plus);
+  }
+
   public void addEvictions(long count) {
     evictions += count;
   }
@@ -54,6 +60,10 @@ public final class StatisticsReport {
 
   public Map<ObjectKey, Counters> objects() {
     return Map.copyOf(objects);
+  }
+
+  public Map<Tenant, Usage> tenants() {
+    return Map.copyOf(tenants);
   }
 
   /// Returns zeros if nothing was counted.

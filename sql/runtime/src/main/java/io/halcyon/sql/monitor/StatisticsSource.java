@@ -10,7 +10,9 @@ public interface StatisticsSource {
     STATEMENTS,
     DATABASES,
     /// Databases with their tables, indexes and predicates.
-    OBJECTS
+    OBJECTS,
+    /// The usage of tenants.
+    USAGE
   }
 
   /// @param database the database whose objects to report; 0 for all
@@ -23,7 +25,8 @@ public interface StatisticsSource {
 
   /// Resets an object's counters, and returns the servers that were not reached.
   ///
-  /// @param object id of a table or an index; 0 for the database and all its objects
+  /// @param database 0 for the callers of the key-value interface
+  /// @param object id of a table or an index; 0 for the database with its objects and tenants
   List<String> resetObject(int database, int object);
 
   /// Returns when this router started.
