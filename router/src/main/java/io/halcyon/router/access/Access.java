@@ -8,6 +8,7 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.load.BackgroundTimer;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.router.audit.AuditTrail;
 import io.halcyon.rpc.tls.Login;
 import io.halcyon.rpc.tls.PeerRole;
@@ -19,6 +20,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
+import io.halcyon.sql.catalog.Tenants;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.error.SqlError;
 import java.nio.ByteBuffer;
@@ -376,6 +378,10 @@ public final class Access {
     String place = database.id() == DatabaseDescriptor.FIRST_ID ? "" : database.name() + ".";
     return new SessionAudit(
         this, caller, caller.actor(Integer.toString(processId), database.name()), place);
+  }
+
+  Tenant keyValueTenant(Caller caller) {
+    return Tenants.of(lastRoles().catalog(), 0, caller.name());
   }
 
   boolean countsAccesses() {

@@ -12,6 +12,7 @@ import io.halcyon.sql.audit.AuditClass;
 import io.halcyon.sql.audit.AuditEvent;
 import io.halcyon.sql.auth.login.SessionStartup;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.Tenants;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.ClientConnection;
 import io.halcyon.sql.engine.SqlEngine;
@@ -115,7 +116,8 @@ public record SqlServices(
             processId,
             caller.authenticated(),
             auditHook,
-            connection);
+            connection,
+            Tenants.of(startup.catalog(), found.id(), caller.name()));
     SqlSession session = unlisted(settings, identity);
     SuperuserStatus.follow(session, startup.catalog());
     session.statistics().countIn(engine.counters());
