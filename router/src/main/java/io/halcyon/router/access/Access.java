@@ -23,6 +23,7 @@ import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
 import io.halcyon.sql.catalog.Tenants;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.monitor.UsageTable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -75,6 +76,8 @@ public final class Access {
   private final ReentrantLock reading = new ReentrantLock();
   private final AtomicBoolean refreshing = new AtomicBoolean();
   private volatile @Nullable CachedRoles cached;
+  private volatile @Nullable UsageTable usage;
+  private volatile KeyGuard openGuard = KeyGuard.OPEN;
 
   @GuardedBy("reading")
   private @Nullable LoadFailure failed;
@@ -369,7 +372,13 @@ public final class Access {
 
   /// Returns the guard that authorizes a caller's key accesses.
   public KeyGuard guard(Caller caller) {
-    return open ? KeyGuard.OPEN : new KeyGuard(this, caller);
+    return open ? openGuard : new KeyGuard(this, caller, usage);
+  }
+
+  /// Sets where the requests of key-value callers are counted. Call it before any is served.
+  public void countIn(UsageTable table) {
+    usage = table;
+    openGuard = new KeyGuard(null, Caller.ANONYMOUS, table);
   }
 
   /// Returns the audit and quota hook of a caller's session. Accesses to objects outside the

@@ -11,6 +11,8 @@ import io.halcyon.sql.audit.AuditOutcome;
 import io.halcyon.sql.auth.privilege.KeyAccess;
 import io.halcyon.sql.auth.privilege.KeyPrivileges;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
+import io.halcyon.sql.monitor.TenantUsage;
+import io.halcyon.sql.monitor.UsageTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// checks again against the current privileges. Thread-safe; never blocks an event loop.
 public final class KeyGuard {
   /// Allows everything; used when authentication is off.
-  public static final KeyGuard OPEN = new KeyGuard(null, Caller.ANONYMOUS);
+  public static final KeyGuard OPEN = new KeyGuard(null, Caller.ANONYMOUS, null);
 
   private static final AuditOutcome DENIED =
       new AuditOutcome(AuditOutcome.Kind.REFUSED, "PERMISSION_DENIED");
@@ -30,8 +32,10 @@ public final class KeyGuard {
   private final Caller caller;
   private final long role;
   private final Tenant tenant;
+  private final @Nullable UsageTable usage;
 
-  KeyGuard(@Nullable Access accessControl, Caller caller) {
+  KeyGuard(@Nullable Access accessControl, Caller caller, @Nullable UsageTable usage) {
+    this.usage = usage;
     this.accessControl = accessControl;
     this.caller = caller;
     this.role = RequestFingerprint.role(caller.name());
@@ -41,6 +45,11 @@ public final class KeyGuard {
   /// Returns the tenant to which the caller's requests are charged.
   public Tenant tenant() {
     return tenant;
+  }
+
+  /// Returns the counters of the caller's tenant.
+  public TenantUsage usage() {
+    return usage == null ? TenantUsage.UNREPORTED : usage.of(tenant);
   }
 
   /// Returns the caller's role in the form that request ids are bound to.
