@@ -8,6 +8,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.rpc.tls.Login;
 import io.halcyon.sql.auth.privilege.KeyAccess;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.error.SqlError;
 import java.nio.charset.StandardCharsets;
@@ -59,7 +60,8 @@ class KeyGuardTest {
             new Failure.Overloaded(
                 "too many requests for role \"alice\": its limit is 2 a second",
                 Duration.ofMillis(501)));
-    assertThatThrownBy(roles.access.oversight(Roles.ALICE)::beforeStatement)
+    assertThatThrownBy(
+            roles.access.sessionHook(Roles.ALICE, 1, DatabaseDescriptor.FIRST)::beforeStatement)
         .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("53400"));
     roles.clock.advanceMillis(500);
     assertThat(guard.checkRateLimit()).isNull();
