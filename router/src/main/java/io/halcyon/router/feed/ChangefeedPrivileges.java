@@ -1,8 +1,12 @@
 package io.halcyon.router.feed;
 
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
+import io.halcyon.sql.audit.AuditClass;
+import io.halcyon.sql.audit.AuditEvent;
 import io.halcyon.sql.auth.privilege.KeyAccess;
 import io.halcyon.sql.auth.privilege.KeyPrivileges;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
@@ -10,9 +14,11 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.error.SqlError;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that a change feed's caller may read its sources. Thread-safe; blocks.
@@ -69,6 +75,33 @@ record ChangefeedPrivileges(
               .withDetail(refusal.message());
         }
       }
+    }
+  }
+
+  /// Records what a feed reads. The names are the catalog's, because a client may write any into a
+  /// position. Blocks.
+  ///
+  /// @throws HalcyonException if the record cannot be written
+  void recordStart(Position position, CatalogSnapshot catalog) {
+    StringJoiner objects = new StringJoiner(", ");
+    for (Source source : position.sources()) {
+      if (source instanceof Source.Pairs pairs) {
+        objects.add(KeyAccess.ofPrefix(KeyRight.READ, pairs.stored().toByteArray()).auditPrefix());
+      } else if (source instanceof Source.Table followed
+          && !followed.implied()
+          && catalog.find(followed.id()) instanceof TableDescriptor table) {
+        CatalogSnapshot own = catalog.in(catalog.databaseOf(table));
+        objects.add(
+            String.join(".", own.database().name(), own.schemaName(table.schema()), table.name()));
+      }
+    }
+    try {
+      access
+          .trail()
+          .record(
+              caller.actor("", ""), AuditEvent.of(AuditClass.FEED, "FOLLOW", objects.toString()));
+    } catch (SqlError notWritten) {
+      throw new HalcyonException(new Failure.Unavailable(notWritten.message()), notWritten);
     }
   }
 

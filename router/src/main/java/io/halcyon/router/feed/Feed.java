@@ -201,6 +201,7 @@ final class Feed {
   /// @throws ClientGone if the client has disconnected
   void run() {
     try (reservation) {
+      privileges.recordStart(position, tables.schema().catalog());
       awaitStart();
       // After this message the client can resume on another router.
       send(FollowResponse.newBuilder().setOpenedTimestamp(openedAt));

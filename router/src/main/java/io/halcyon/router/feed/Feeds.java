@@ -11,6 +11,7 @@ import io.halcyon.proto.v1.ProtectFeedRequest;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
 import io.halcyon.router.audit.AuditTrail;
+import io.halcyon.router.audit.Protocol;
 import io.halcyon.router.history.ProtectedTimestamps;
 import io.halcyon.router.txn.sql.TransactionStorage;
 import io.halcyon.router.watch.StreamStart;
@@ -195,8 +196,8 @@ public final class Feeds implements AutoCloseable {
   ChangefeedPrivileges privilegesOf(FeedJobSpec.Definition job) {
     Caller creator =
         engine.catalog().find(job.role()) instanceof RoleDescriptor role
-            ? new Caller(role.name(), true, "")
-            : Caller.ANONYMOUS;
+            ? new Caller(role.name(), true, "", Protocol.JOB)
+            : new Caller("", false, "", Protocol.JOB);
     return new ChangefeedPrivileges(access, engine, creator, job);
   }
 
