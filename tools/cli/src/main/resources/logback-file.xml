@@ -1,8 +1,7 @@
 <!-- Servers inside a command: to a file, the terminal belongs to the command. -->
 <configuration>
-  <appender name="file" class="ch.qos.logback.core.FileAppender">
+  <appender name="file" class="io.halcyon.cli.output.CheckedAppender">
     <file>${halcyon.log.file}</file>
-    <append>true</append>
     <encoder class="io.halcyon.cli.output.TextLogEncoder"/>
     <filter class="io.halcyon.cli.output.StaleLeaderWarningFilter"/>
   </appender>

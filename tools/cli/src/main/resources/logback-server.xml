@@ -1,6 +1,6 @@
 <!-- Servers: one line an event on standard output. -->
 <configuration>
-  <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
+  <appender name="out" class="io.halcyon.cli.output.CheckedAppender">
     <encoder class="io.halcyon.cli.output.TextLogEncoder"/>
     <filter class="io.halcyon.cli.output.StaleLeaderWarningFilter"/>
   </appender>

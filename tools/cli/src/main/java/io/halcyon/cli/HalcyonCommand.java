@@ -2,6 +2,7 @@ package io.halcyon.cli;
 
 import io.halcyon.cli.admin.AdminCommand;
 import io.halcyon.cli.admin.DoctorCommand;
+import io.halcyon.cli.audit.AuditCommand;
 import io.halcyon.cli.backup.BackupCommand;
 import io.halcyon.cli.backup.RestoreCommand;
 import io.halcyon.cli.certificate.CertificateCommand;
@@ -81,6 +82,7 @@ public final class HalcyonCommand implements Runnable {
     all.put("txn", () -> TxnGroupCommand.line(new KvContext(terminal, Clients.connecting())));
     all.put("admin", () -> AdminCommand.line(terminal));
     all.put("doctor", () -> new DoctorCommand(terminal));
+    all.put("audit", () -> new AuditCommand(terminal));
     all.put("backup", () -> BackupCommand.line(terminal));
     all.put("restore", () -> new RestoreCommand(terminal));
     all.put("recover", () -> RecoverCommand.line(terminal));

@@ -25,12 +25,20 @@ public final class Logs {
   /// Logs all notable events to standard output, as text or as JSON.
   public static void forServer(boolean json) {
     choose(json ? "logback-json.xml" : "logback-server.xml");
+    keepAuditTrail();
   }
 
   /// Logs all notable events to a file.
   public static void toFile(Path file) {
     System.setProperty("halcyon.log.file", file.toString());
     choose("logback-file.xml");
+    keepAuditTrail();
+  }
+
+  private static void keepAuditTrail() {
+    if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
+      AuditLogger.configure(context, System.getenv(AuditLogger.SWITCH));
+    }
   }
 
   private static void choose(String resource) {

@@ -23,6 +23,7 @@ final class ConfigOptions {
   /// The Halcyon environment variables that are not settings.
   private static final Set<String> OTHER_VARIABLES =
       Set.of(
+          "HALCYON_AUDIT_LOG",
           "HALCYON_CONFIG",
           "HALCYON_ROUTER",
           "HALCYON_JAVA_OPTS",

@@ -1,0 +1,76 @@
+package io.halcyon.cli.audit;
+
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+
+/// Checks the records of one run of a router, which may come in any order or twice. Not
+/// thread-safe.
+final class RouterTrail {
+  private static final int GAPS_SHOWN_MAX = 10;
+
+  // The first and last numbers of each unbroken range.
+  private final TreeMap<Long, Long> ranges = new TreeMap<>();
+
+  // The ids of which only the attempt, or only the outcome, was seen so far.
+  private final Set<String> attempts = new HashSet<>();
+  private final Set<String> outcomes = new HashSet<>();
+  private boolean stopped;
+
+  /// Returns false if the record was added before.
+  boolean add(AuditLine line) {
+    long number = line.number();
+    Map.Entry<Long, Long> before = ranges.floorEntry(number);
+    if (before != null && number <= before.getValue()) {
+      return false;
+    }
+    Long end = ranges.remove(number + 1);
+    ranges.put(
+        before != null && before.getValue() == number - 1 ? before.getKey() : Long.valueOf(number),
+        end == null ? Long.valueOf(number) : end);
+    switch (line.get("message")) {
+      case "attempt", "erasure started" -> pair(line.get("id"), attempts, outcomes);
+      case "outcome", "erasure completed", "erasure failed" ->
+          pair(line.get("id"), outcomes, attempts);
+      case "audit stopped" -> stopped = true;
+      default -> {}
+    }
+    return true;
+  }
+
+  private static void pair(String id, Set<String> own, Set<String> others) {
+    if (!others.remove(id)) {
+      own.add(id);
+    }
+  }
+
+  boolean hasGaps() {
+    return ranges.size() > 1;
+  }
+
+  String summary() {
+    StringJoiner text = new StringJoiner("; ");
+    text.add("records %d to %d".formatted(ranges.firstKey(), ranges.lastEntry().getValue()));
+    text.add(hasGaps() ? "missing " + gaps() : "no gap");
+    if (ranges.firstKey() > 1) {
+      text.add("the earlier ones are not in these logs");
+    }
+    if (!attempts.isEmpty()) {
+      text.add("attempts without an outcome: " + attempts.size());
+    }
+    return text.add(stopped ? "stopped" : "running or killed").toString();
+  }
+
+  private String gaps() {
+    StringJoiner gaps = new StringJoiner(", ");
+    ranges.headMap(ranges.lastKey()).values().stream()
+        .limit(GAPS_SHOWN_MAX)
+        .forEach(end -> {
+          long last = ranges.tailMap(end + 1).firstKey() - 1;
+          gaps.add(end + 1 == last ? Long.toString(last) : (end + 1) + " to " + last);
+        });
+    return gaps + (ranges.size() - 1 > GAPS_SHOWN_MAX ? " and more" : "");
+  }
+}
