@@ -520,7 +520,8 @@ final class ShardStateMachine extends BaseStateMachine
       // The leader's log is sufficient. The leader has missed the acknowledgements of some entries.
       return CompletableFuture.completedFuture(null);
     }
-    var leader = RaftPeerId.valueOf(role.getFollowerInfo().getLeaderInfo().getId().getId());
+    // The role names the leader only if the replica knows its members.
+    RaftPeerId leader = Objects.requireNonNull(own.getInfo().getLeaderId());
     long applied = getLastAppliedTermIndex().getIndex();
     long minIndex = Math.max(firstInLog.getIndex() - 1, applied);
     return tasks.fetch(own, storeDir, GroupNames.node(leader), Math.max(minIndex, 0));

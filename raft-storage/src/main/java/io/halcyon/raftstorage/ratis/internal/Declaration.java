@@ -6,8 +6,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import org.jspecify.annotations.Nullable;
 
-/// How Halcyon expects a class of Ratis to declare an instance field, or an instance method without
-/// parameters.
+/// How Halcyon expects a class of Ratis to declare an instance field or method.
 ///
 /// @param owner the binary name of the declaring class
 /// @param type the field's type or the method's return type, with its type arguments
@@ -25,9 +24,9 @@ record Declaration(String owner, String name, String type) {
   }
 
   /// Returns the method, made accessible; null if the class does not declare it with that type.
-  @Nullable Method findMethod() {
+  @Nullable Method findMethod(Class<?>... parameters) {
     try {
-      Method method = ownerClass().getDeclaredMethod(name);
+      Method method = ownerClass().getDeclaredMethod(name, parameters);
       return usable(method, method.getModifiers(), method.getGenericReturnType().getTypeName())
           ? method
           : null;

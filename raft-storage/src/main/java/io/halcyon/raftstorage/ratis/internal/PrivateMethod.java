@@ -3,14 +3,18 @@ package io.halcyon.raftstorage.ratis.internal;
 import static io.halcyon.raftstorage.ratis.internal.RatisPackages.LOG;
 import static io.halcyon.raftstorage.ratis.internal.RatisPackages.SERVER;
 
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Every method that Halcyon calls although Ratis does not export it. None has parameters. {@link
-/// RatisInternals#verify} checks them all.
+/// Every method that Halcyon calls although Ratis does not export it. {@link RatisInternals#verify}
+/// checks them all.
 enum PrivateMethod {
   STATE_UPDATER(SERVER + "ServerState", "getStateMachineUpdater", SERVER + "StateMachineUpdater"),
+  STATE_UPDATE_CONFIGURATION(SERVER + "ServerState", "updateConfiguration", "void", List.class),
   ROLE_LEADER_STATE(
       SERVER + "RoleInfo", "getLeaderState", "java.util.Optional<" + SERVER + "LeaderStateImpl>"),
   FOLLOWER_CATCH_UP(SERVER + "FollowerInfoImpl", "catchUp", "void"),
@@ -25,9 +29,9 @@ enum PrivateMethod {
   @SuppressWarnings("ImmutableEnumChecker") // not changed after it is made accessible
   private final @Nullable Method method;
 
-  PrivateMethod(String owner, String name, String returnType) {
+  PrivateMethod(String owner, String name, String returnType, Class<?>... parameters) {
     this.declaration = new Declaration(owner, name, returnType);
-    this.method = declaration.findMethod();
+    this.method = declaration.findMethod(parameters);
   }
 
   boolean exists() {
@@ -42,6 +46,19 @@ enum PrivateMethod {
   /// Calls a method that returns nothing.
   void run(Object owner) {
     var _ = invoke(owner);
+  }
+
+  /// Calls a method that returns nothing and can fail.
+  ///
+  /// @throws IOException with whatever the method has thrown
+  void run(Object owner, Object argument) throws IOException {
+    try {
+      var _ = Objects.requireNonNull(method).invoke(owner, argument);
+    } catch (InvocationTargetException e) {
+      throw new IOException(this + " failed", e.getCause());
+    } catch (IllegalAccessException e) {
+      throw new LinkageError("cannot call " + this, e);
+    }
   }
 
   private @Nullable Object invoke(Object owner) {

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -71,6 +72,13 @@ public final class RatisInternals {
   public static RaftLog openLog(RaftServer.Division division) {
     var log = (Supplier<?>) PrivateField.STATE_LOG.get(PrivateField.DIVISION_STATE.get(division));
     return (RaftLog) log.get();
+  }
+
+  /// Replaces a follower's configurations from an entry's index on by that entry's, in memory.
+  public static void setConfiguration(RaftServer.Division division, LogEntryProto entry)
+      throws IOException {
+    PrivateMethod.STATE_UPDATE_CONFIGURATION.run(
+        PrivateField.DIVISION_STATE.get(division), List.of(entry));
   }
 
   /// Ends a follower's bootstrapping, however far behind it is.

@@ -10,6 +10,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -27,6 +28,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /// Without its workarounds for Ratis, these tests fail:
 /// - `DurableAppendGuardIT#anEntryThatIsSentAgainIsNotConfirmedFromMemory`
 /// - `HalcyonRpcIT#aReplicaTakesNoNoticeToFetchASnapshotBeforeItHasStarted`
+/// - `LongFetchIT#aNoticeSavesItsMembersWithoutWritingRatissFile`
 final class DurableAppendGuard {
   private final RaftServer.Division division;
   private final BooleanSupplier started;
@@ -69,12 +71,16 @@ final class DurableAppendGuard {
   /// leader whose log begins earlier, and never install the snapshot.
   InstallSnapshotReplyProto handleSnapshotNotice(InstallSnapshotRequestProto request)
       throws IOException {
-    InstallSnapshotRequestProto.Builder notice = request.toBuilder();
+    InstallSnapshotRequestProto.Builder notice =
+        request.toBuilder().clearLastRaftConfigurationLogEntryProto();
     var first = notice.getNotificationBuilder().getFirstAvailableTermIndexBuilder();
     first.setIndex(Math.max(first.getIndex(), fetchingFor));
     InstallSnapshotReplyProto reply = division.getRaftServer().installSnapshot(notice.build());
     if (reply.getResult() != InstallSnapshotResult.NOT_LEADER) {
       fetchingFor = reply.getResult() == InstallSnapshotResult.IN_PROGRESS ? first.getIndex() : 0;
+      if (request.hasLastRaftConfigurationLogEntryProto()) {
+        adoptMembers(request.getLastRaftConfigurationLogEntryProto());
+      }
     }
     TermIndex wanted = TermIndex.valueOf(request.getNotification().getFirstAvailableTermIndex());
     // A leader that has missed acknowledgements would keep sending notices for the start of its
@@ -85,6 +91,17 @@ final class DurableAppendGuard {
             .setSnapshotIndex(wanted.getIndex())
             .build()
         : reply;
+  }
+
+  /// Ratis would also write its file of members, which the apply thread may be writing. The state
+  /// machine saves them in a copy of its own.
+  private void adoptMembers(LogEntryProto entry) throws IOException {
+    RatisInternals.setConfiguration(division, entry);
+    division
+        .getStateMachine()
+        .event()
+        .notifyConfigurationChanged(
+            entry.getTerm(), entry.getIndex(), entry.getConfigurationEntry());
   }
 
   private boolean isOnDisk(TermIndex entry) {

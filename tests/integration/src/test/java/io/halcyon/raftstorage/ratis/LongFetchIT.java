@@ -9,6 +9,7 @@ import io.halcyon.raftstorage.log.TestCluster;
 import io.halcyon.raftstorage.log.TestEntries;
 import io.halcyon.raftstorage.ratis.files.ClosedSegment;
 import io.halcyon.raftstorage.ratis.files.LogSegments;
+import io.halcyon.raftstorage.ratis.files.MembersFile;
 import io.halcyon.raftstorage.ratis.internal.RatisProbe;
 import io.halcyon.raftstorage.ratis.rpc.ElectionRequests;
 import java.io.IOException;
@@ -99,6 +100,20 @@ class LongFetchIT {
         "appends of the new leader", () -> nodes.host(NEW).transport().dueIndex(group) >= commit);
 
     assertThat(division(NEW).getInfo().getLifeCycleState()).isEqualTo(LifeCycle.State.STARTING);
+  }
+
+  /// The apply thread writes that file through the same temporary one, and fails if it is gone.
+  @Test
+  void aNoticeSavesItsMembersWithoutWritingRatissFile() throws IOException {
+    addLearner();
+    Path current = division(NEW).getRaftStorage().getStorageDir().getCurrentDir().toPath();
+
+    cluster.await("the saved members", () -> Files.exists(current.resolve("members")));
+
+    assertThat(current.resolve("raft-meta.conf")).doesNotExist();
+    assertThat(MembersFile.read(current).orElseThrow().getConfigurationEntry().getPeersCount())
+        .isEqualTo(MEMBERS.size());
+    assertThat(division(NEW).getRaftConf().getCurrentPeers()).hasSameSizeAs(MEMBERS);
   }
 
   @Test

@@ -497,8 +497,7 @@ class RatisFailureIT {
     Eventually.holds("the checkpoint", () -> goodListener.restored.get() > 1);
     behind.close();
     logs.forEach(ReplicatedLog::close);
-    // Ratis writes it with each notice of a checkpoint, also with the last; a full disk leaves
-    // this.
+    // A full disk leaves this.
     Files.writeString(file, "");
 
     behind = nodes.open(NODE, bad, List.of(), badListener);
