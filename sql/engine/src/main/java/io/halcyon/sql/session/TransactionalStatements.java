@@ -8,7 +8,7 @@ import io.halcyon.sql.auth.privilege.SetRole;
 import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.context.Client;
 import io.halcyon.sql.notify.SessionNotifications;
-import io.halcyon.sql.settings.PlpgsqlSettings;
+import io.halcyon.sql.settings.SettingPrivileges;
 import io.halcyon.sql.settings.SettingText;
 import io.halcyon.sql.settings.SettingValues;
 import io.halcyon.sql.settings.Settings;
@@ -68,11 +68,9 @@ final class TransactionalStatements {
             ? executor.lookUp(context ->
                 SearchObjects.of(context.services().lastCatalogView()).settingValue(written))
             : written;
-    PlpgsqlSettings.requirePrivilege(
-        name, value, () -> executor.lookUp(context -> context.services().privileges().superuser()));
+    SettingPrivileges.require(name, value, this::isSuperuser);
     if (ReplicationRole.isReplica(name, value)) {
-      ReplicationRole.require(
-          executor.lookUp(context -> context.services().privileges().superuser()));
+      ReplicationRole.require(isSuperuser());
     }
     if (value != null && SetRole.namesRole(name, value)) {
       executor.lookUp(context -> {
@@ -99,6 +97,10 @@ final class TransactionalStatements {
         settings.notice(client, "NOTICE", SettingValues.noEffect(name));
       }
     }
+  }
+
+  private boolean isSuperuser() {
+    return executor.lookUp(context -> context.services().privileges().superuser());
   }
 
   /// Ends `SET ROLE` if the setting is the session authorization, because connection pools clean up
@@ -132,6 +134,7 @@ final class TransactionalStatements {
     if (name == null) {
       settings.resetAll();
     } else {
+      SettingPrivileges.require(name, null, this::isSuperuser);
       settings.reset(name);
       endRole(name, true, false);
     }

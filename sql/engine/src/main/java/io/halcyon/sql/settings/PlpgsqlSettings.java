@@ -101,8 +101,7 @@ public final class PlpgsqlSettings {
   ///
   /// @param value null for the default
   /// @throws SqlError 42501 if the user may not set the setting
-  public static void requirePrivilege(
-      String name, @Nullable String value, BooleanSupplier superuser) {
+  static void requirePrivilege(String name, @Nullable String value, BooleanSupplier superuser) {
     if (value != null && name.equalsIgnoreCase(VARIABLE_CONFLICT) && !superuser.getAsBoolean()) {
       throw new SqlError(
               SqlState.INSUFFICIENT_PRIVILEGE,

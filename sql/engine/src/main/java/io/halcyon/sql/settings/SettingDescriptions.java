@@ -71,6 +71,7 @@ public final class SettingDescriptions {
       case String other when SettingValues.acceptsOnlyDefault(other) -> DEFAULT_ONLY;
       case String other when other.matches("(hnsw|ivfflat)\\..*") ->
           "Trades speed for recall in vector index scans.";
+      case String other when AuditSettings.isName(other) -> "Selects what the audit log records.";
       default -> "Described in Halcyon's manual.";
     };
   }

@@ -197,6 +197,7 @@ public final class SettingValues {
     DEFAULTS.put("wal_level", "logical");
     DEFAULTS.put("wal_sender_timeout", "60000");
     DEFAULTS.putAll(VectorSettings.defaults());
+    DEFAULTS.putAll(AuditSettings.DEFAULTS);
     DEFAULTS.put(Trigrams.THRESHOLD, Trigrams.USUAL_THRESHOLD);
   }
 
@@ -257,6 +258,9 @@ public final class SettingValues {
   /// @param before the current value
   /// @throws SqlError 22023 if the value is invalid, 0A000 if it is unsupported
   static String checked(String name, String text, String before) {
+    if (AuditSettings.isName(name)) {
+      return AuditSettings.checked(name, text);
+    }
     VectorSettings.requireValid(name, text);
     return switch (name) {
       case "client_encoding" ->

@@ -88,8 +88,10 @@ public final class Settings {
       if (name.equalsIgnoreCase(SetRole.AUTHORIZATION) && !value.equals(user)) {
         throw SqlError.unsupported("session_authorization as a connection parameter");
       }
-      set(name, StoredSettings.usable(name, value));
-      initial.put(name, get(name));
+      if (StoredSettings.isUsable(name)) {
+        set(name, StoredSettings.usable(name, value));
+        initial.put(name, get(name));
+      }
     });
     connectionSettings = assigned;
     assigned = Set.of();
@@ -376,7 +378,7 @@ public final class Settings {
 
   private void assign(String name, String text) {
     if (find(name) == null) {
-      if (name.contains(".")) {
+      if (name.contains(".") && !AuditSettings.isName(name)) {
         put(name, text);
         return;
       }
@@ -407,8 +409,10 @@ public final class Settings {
     outerLocal.putAll(beforeLocal);
     try {
       own.forEach((name, value) -> {
-        outer.put(name, valueIn(values, name));
-        setLocal(name, StoredSettings.usable(name, value));
+        if (StoredSettings.isUsable(name)) {
+          outer.put(name, valueIn(values, name));
+          setLocal(name, StoredSettings.usable(name, value));
+        }
       });
       return work.get();
     } finally {

@@ -31,9 +31,15 @@ public final class StoredSettings {
               + "|(from|join)_collapse_limit|(maintenance_)?work_mem|plan_cache_mode|temp_buffers"
               + "|max_parallel_(maintenance_workers|workers_per_gather)|synchronous_commit"
               + "|lc_(monetary|numeric|time)|xmloption|backslash_quote|default_table_access_method"
-              + "|plpgsql\\.\\w+");
+              + "|(plpgsql|pgaudit)\\.\\w+");
 
   private StoredSettings() {}
+
+  /// Returns false for a name that an earlier release has stored as that of a custom setting, and
+  /// that is now reserved.
+  static boolean isUsable(String name) {
+    return !AuditSettings.isName(name) || SettingValues.defaultOf(name) != null;
+  }
 
   /// Returns a value with which a session or function starts, or the default if an earlier release
   /// may have stored it unchecked and it is invalid. An error would lock the role out.
@@ -58,9 +64,13 @@ public final class StoredSettings {
     Map<String, String> after = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     after.putAll(before);
     switch (change) {
-      case SessionStatement.Reset(_, String name) when name == null -> after.clear();
-      case SessionStatement.Reset(_, String name) -> after.remove(name);
-      case SessionStatement.Set set when set.values().isEmpty() -> after.remove(set.name());
+      case SessionStatement.Reset(_, String name) when name == null ->
+          after
+              .keySet()
+              .removeIf(each ->
+                  !AuditSettings.isName(each) || session.services().privileges().superuser());
+      case SessionStatement.Reset(_, String name) -> remove(after, name, session);
+      case SessionStatement.Set set when set.values().isEmpty() -> remove(after, set.name(), session);
       case SessionStatement.Set set ->
           put(after, set.name(), SettingText.of(set.name(), set.values()), session);
       case SessionStatement.SetFromCurrent(_, _, String name) ->
@@ -74,6 +84,11 @@ public final class StoredSettings {
     return Map.copyOf(after);
   }
 
+  private static void remove(Map<String, String> all, String name, SessionContext session) {
+    SettingPrivileges.require(name, null, session.services().privileges()::superuser);
+    all.remove(name);
+  }
+
   private static void put(
       Map<String, String> all, String name, String value, SessionContext session) {
     if (OF_ONE_SESSION.contains(name.toLowerCase(Locale.ROOT))
@@ -83,7 +98,7 @@ public final class StoredSettings {
     if (ReplicationRole.isReplica(name, value)) {
       ReplicationRole.require(session.services().privileges().superuser());
     }
-    PlpgsqlSettings.requirePrivilege(name, value, session.services().privileges()::superuser);
+    SettingPrivileges.require(name, value, session.services().privileges()::superuser);
     Settings checked = new Settings(session.user(), Map.of());
     checked.set(name, value);
     if (name.equalsIgnoreCase("cron.timezone")) {

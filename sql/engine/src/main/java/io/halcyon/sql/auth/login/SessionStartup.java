@@ -7,7 +7,7 @@ import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.settings.PlpgsqlSettings;
+import io.halcyon.sql.settings.SettingPrivileges;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -95,7 +95,7 @@ public record SessionStartup(
   /// @param requested the settings in the client's connection request
   public Map<String, String> settings(Map<String, String> requested) {
     requested.forEach(
-        (name, value) -> PlpgsqlSettings.requirePrivilege(name, value, () -> superuser));
+        (name, value) -> SettingPrivileges.require(name, value, () -> superuser));
     Map<String, String> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     all.putAll(stored);
     all.putAll(requested);

@@ -9,7 +9,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.SessionSettings;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.settings.PlpgsqlSettings;
+import io.halcyon.sql.settings.SettingPrivileges;
 import io.halcyon.sql.settings.SettingValues;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,7 @@ record DistributedSettings(AttachedStatement statement, SessionServices services
 
   @Override
   public String set(String name, @Nullable String value, boolean local) {
-    PlpgsqlSettings.requirePrivilege(name, value, services.privileges()::superuser);
+    SettingPrivileges.require(name, value, services.privileges()::superuser);
     if (ReplicationRole.isReplica(name, value)) {
       ReplicationRole.require(services.privileges().superuser());
     }
