@@ -18,6 +18,9 @@ public final class MemoryPool {
 
   private final long bytesMax;
   private final @Nullable MemoryPool parent;
+  // The pool whose counter this one uses: itself, unless it is a view.
+  private final MemoryPool shared;
+  private final @Nullable MemoryAccount account;
   private volatile long bytes;
 
   public MemoryPool(long bytesMax) {
@@ -27,6 +30,15 @@ public final class MemoryPool {
   private MemoryPool(long bytesMax, @Nullable MemoryPool parent) {
     this.bytesMax = bytesMax;
     this.parent = parent;
+    this.shared = this;
+    this.account = null;
+  }
+
+  private MemoryPool(MemoryPool pool, MemoryAccount account) {
+    this.bytesMax = pool.bytesMax;
+    this.parent = pool.parent;
+    this.shared = pool.shared;
+    this.account = account;
   }
 
   /// Returns a pool whose limit is the JVM's maximum heap size divided by `divisor`.
@@ -45,6 +57,12 @@ public final class MemoryPool {
     return new MemoryPool(subpoolBytesMax, this);
   }
 
+  /// Returns a view of this pool, with the same limit and counter. What is reserved through it
+  /// also counts in `user`, which decides on each {@link #tryReserve}.
+  public MemoryPool chargedTo(MemoryAccount user) {
+    return new MemoryPool(this, user);
+  }
+
   /// Returns an empty reservation in this pool.
   public MemoryReservation newReservation() {
     return new MemoryReservation(this);
@@ -54,14 +72,15 @@ public final class MemoryPool {
     return bytesMax;
   }
 
-  /// Returns the reserved bytes. They exceed the limit only through {@link #forceReserve}.
+  /// Returns the reserved bytes. They exceed the limit only through {@link #forceReserve}, or if
+  /// an account allows it.
   public long bytes() {
-    return bytes;
+    return shared.bytes;
   }
 
   /// Returns whether `count` more bytes would fit now, without reserving them.
   public boolean fits(long count) {
-    return bytes + count <= bytesMax;
+    return shared.bytes + count <= bytesMax;
   }
 
   /// Returns whether more than the limit is reserved.
@@ -71,8 +90,9 @@ public final class MemoryPool {
 
   /// Reserves `count` bytes if they fit, and returns whether it did.
   public boolean tryReserve(long count) {
-    if (BYTES.addAndGet(this, count) > bytesMax) {
-      BYTES.addAndGet(this, -count);
+    long free = bytesMax - BYTES.addAndGet(shared, count);
+    if (account == null ? free < 0 : !account.tryAdd(count, free)) {
+      BYTES.addAndGet(shared, -count);
       return false;
     }
     if (parent != null) {
@@ -89,7 +109,10 @@ public final class MemoryPool {
     if (parent != null) {
       parent.forceReserve(count);
     }
-    return BYTES.addAndGet(this, count);
+    if (account != null) {
+      account.add(count);
+    }
+    return BYTES.addAndGet(shared, count);
   }
 
   /// Releases `count` bytes that the caller has reserved.
