@@ -36,7 +36,7 @@ record SessionComponent(SqlServices services, SqlSessions grpcSessions, Feeds fe
             sql.access(),
             monitoring.open(),
             new ClusterSessions(monitoring.localHandler(), cluster.peers(), sql.slots()),
-            PreparedMemory.ofHeap(),
+            PreparedMemory.ofHeap(sql.engine().memory().accounts()),
             cluster.failures());
     metrics.gauge(
         "halcyon.router.sql.prepared.bytes",

@@ -18,12 +18,11 @@ public final class FairShare {
   private static final int ADMINISTRATOR_DIVISOR = 32;
   private static final int OVERDRAFT_DIVISOR = 16;
 
-  private FairShare() {}
+  /// Explains, in a sentence for an error's detail, why a request can fail before all is in use.
+  public static final String RESERVE_NOTE =
+      "The last tenth is kept for databases and roles that hold little.";
 
-  /// Returns how much of a capacity a lone tenant gets.
-  public static long ofLoneTenant(long capacity) {
-    return capacity - capacity / RESERVE_DIVISOR;
-  }
+  private FairShare() {}
 
   /// Returns whether a request is granted. All amounts include the request.
   ///

@@ -2,7 +2,7 @@ package io.halcyon.core.tenant;
 
 /// What one tenant holds in all pools of a router, and its quotas. Thread-safe and lock-free.
 ///
-/// The peaks and totals of its meters last as long as something refers to the account.
+/// The peaks of its meters last as long as something refers to the account.
 public final class TenantAccount {
   private final Tenant tenant;
   private final TenantAccounts accounts;
@@ -59,6 +59,10 @@ public final class TenantAccount {
       cached = known;
     }
     return known.quotas();
+  }
+
+  void onSpill(long bytes) {
+    accounts.spillListener().accept(tenant, bytes);
   }
 
   TenantAccounts.Totals database() {

@@ -2,6 +2,7 @@ package io.halcyon.core.tenant;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ObjLongConsumer;
 
 /// The accounts of a router's tenants. An account exists while anything refers to it. Thread-safe.
 public final class TenantAccounts {
@@ -26,6 +27,8 @@ public final class TenantAccounts {
         }
       };
 
+  private volatile ObjLongConsumer<Tenant> spillListener = (tenant, bytes) -> {};
+
   /// The bytes that all tenants of one database, or of one role, hold.
   record Totals(AtomicLong memory, AtomicLong spill) {
     Totals() {
@@ -38,6 +41,11 @@ public final class TenantAccounts {
     source = quotas;
   }
 
+  /// Sets what is told of each write to a temporary file, on the writer's thread. It must not block.
+  public void onSpill(ObjLongConsumer<Tenant> listener) {
+    spillListener = listener;
+  }
+
   public TenantAccount of(Tenant tenant) {
     return accounts.get(tenant);
   }
@@ -45,6 +53,10 @@ public final class TenantAccounts {
   /// Returns the accounts that are in use, and perhaps some that were until recently.
   public List<TenantAccount> all() {
     return accounts.values();
+  }
+
+  ObjLongConsumer<Tenant> spillListener() {
+    return spillListener;
   }
 
   Quotas.Source source() {

@@ -12,7 +12,6 @@ public final class TenantMeter {
   private final AtomicLong ofRole;
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicLong peak = new AtomicLong();
-  private final AtomicLong written = new AtomicLong();
 
   TenantMeter(TenantAccount account, boolean spill) {
     this.account = account;
@@ -34,11 +33,6 @@ public final class TenantMeter {
   /// Starts a new peak from what it holds now, and returns the previous one.
   public long resetPeak() {
     return peak.getAndSet(bytes.get());
-  }
-
-  /// Returns all bytes that it has written to temporary files; 0 for memory.
-  public long writtenBytes() {
-    return written.get();
   }
 
   /// Returns the lower of its quotas; {@link Quota#NONE} if it has none.
@@ -97,7 +91,7 @@ public final class TenantMeter {
       peak.accumulateAndGet(now, Math::max);
     }
     if (spill && count > 0) {
-      written.addAndGet(count);
+      account.onSpill(count);
     }
   }
 

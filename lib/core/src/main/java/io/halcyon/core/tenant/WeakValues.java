@@ -11,7 +11,7 @@ import java.util.function.Function;
 
 /// A map whose entries last as long as their values are in use. Whoever holds a tenant's memory
 /// holds its counters, so they need no closing and cannot leak. Thread-safe; a hit takes no lock.
-final class WeakValues<K, V> {
+public final class WeakValues<K, V> {
   private final ConcurrentMap<K, Entry<K, V>> entries = new ConcurrentHashMap<>();
   private final ReferenceQueue<V> collected = new ReferenceQueue<>();
   private final Function<K, V> create;
@@ -25,12 +25,12 @@ final class WeakValues<K, V> {
     }
   }
 
-  WeakValues(Function<K, V> create) {
+  public WeakValues(Function<K, V> create) {
     this.create = create;
   }
 
   /// Returns the value of a key, which is created if there is none.
-  V get(K key) {
+  public V get(K key) {
     while (true) {
       Entry<K, V> entry = entries.get(key);
       V value = entry == null ? null : entry.get();

@@ -96,8 +96,8 @@ class FairPoolTest {
 
   @Test
   void quotasCoverAllPoolsAllRolesOfADatabaseAndAllDatabasesOfARole() {
-    Quota database = new Quota("memory", "database", 100);
-    Quota role = new Quota("memory", "role", 70);
+    Quota database = new Quota(100, "database");
+    Quota role = new Quota(70, "role");
     limitMemory(database, role);
     PoolShare first = new FairPool(1000).memoryOf(accounts.of(new Tenant(1, 1)));
     PoolShare otherRole = memory(1, 2);
@@ -115,6 +115,8 @@ class FairPoolTest {
   @Test
   void aMeterKeepsItsPeakAndWhatWasWrittenButNotWhatWasRefused() {
     TenantAccount account = accounts.of(new Tenant(1, 1));
+    AtomicLong written = new AtomicLong();
+    accounts.onSpill((tenant, bytes) -> written.addAndGet(bytes));
     PoolShare files = pool.spillOf(account);
 
     assertThat(files.pool().tryReserve(300)).isTrue();
@@ -123,14 +125,14 @@ class FairPoolTest {
     assertThat(files.pool().tryReserve(800)).isFalse();
 
     TenantMeter meter = account.spill();
-    assertThat(List.of(meter.bytes(), meter.writtenBytes(), meter.resetPeak(), meter.peakBytes()))
+    assertThat(List.of(meter.bytes(), written.get(), meter.resetPeak(), meter.peakBytes()))
         .containsExactly(150L, 350L, 300L, 150L);
     assertThat(account.memory().peakBytes()).isZero();
   }
 
   @Test
   void concurrentUsersNeverExceedAQuotaAndLeaveNothingBehind() throws InterruptedException {
-    limitMemory(new Quota("memory", "database", 100), Quota.NONE);
+    limitMemory(new Quota(100, "database"), Quota.NONE);
     AtomicLong granted = new AtomicLong();
     AtomicLong most = new AtomicLong();
     List<Thread> threads = new ArrayList<>();

@@ -11,6 +11,7 @@ import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.engine.apply.SubscriptionWorker;
 import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.engine.catalog.CatalogLeases;
+import io.halcyon.sql.engine.catalog.CatalogQuotas;
 import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.engine.catalog.SchemaChangeBarrier;
 import io.halcyon.sql.engine.catalog.TableCache;
@@ -48,6 +49,7 @@ import io.halcyon.sql.monitor.LocalStatistics;
 import io.halcyon.sql.notify.NotificationFeed;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.restore.DatabaseCopyRunner;
+import io.halcyon.sql.statement.CurrentTenant;
 import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -131,6 +133,7 @@ public final class DistributedSqlEngine implements SqlEngine {
     this.memory = memory;
     this.sequences = new Sequences(storage);
     this.catalogs = new CatalogCache(storage);
+    memory.chargeTenants(CurrentTenant::get, new CatalogQuotas(catalogs));
     this.leases =
         new CatalogLeases(
             storage,

@@ -3,6 +3,9 @@ package io.halcyon.sql.memory;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.memory.MemoryReservation;
 import io.halcyon.core.runtime.Maps;
+import io.halcyon.core.tenant.FairShare;
+import io.halcyon.core.tenant.PoolShare;
+import io.halcyon.core.tenant.TenantMeter;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
@@ -29,9 +32,15 @@ public final class MemoryBudget implements ExpressionMemory, AutoCloseable {
   /// do so at once.
   private static final long GUARANTEED_BYTES = 256 << 10;
 
+  /// A statement gets this much even beyond its tenant's limit, so that a tenant at its limit can
+  /// still run those that free memory.
+  private static final long BEYOND_QUOTA_BYTES = 64 << 10;
+
   private static final SpillSpace NO_DISK = new SpillSpace(SpillSpace.systemDirectory(), 0);
 
   private final ProcessMemory process;
+  private final TenantMemory tenant;
+  private final @Nullable SessionSpill sessionSpill;
   private final BooleanSupplier cancelled;
   private final MemoryReservation reservation;
   private final Set<SpillFile> files = Collections.newSetFromMap(Maps.fewByIdentity());
@@ -46,9 +55,11 @@ public final class MemoryBudget implements ExpressionMemory, AutoCloseable {
   private long largestBatchBytes;
   private boolean countsPages;
 
-  MemoryBudget(ProcessMemory process, BooleanSupplier cancelled) {
+  MemoryBudget(ProcessMemory process, TenantMemory tenant, @Nullable SessionSpill sessionSpill, BooleanSupplier cancelled) {
     this.process = process;
-    this.reservation = process.rows().newReservation();
+    this.tenant = tenant;
+    this.sessionSpill = sessionSpill;
+    this.reservation = tenant.rows().pool().newReservation();
     this.cancelled = cancelled;
   }
 
@@ -59,7 +70,11 @@ public final class MemoryBudget implements ExpressionMemory, AutoCloseable {
 
   /// Returns how many bytes of rows the statement may hold if it runs alone.
   public long bytesMax() {
-    return Math.min(process.statementBytesMax(), process.rows().bytesMax());
+    return Math.min(routerBytesMax(), tenant.account().memory().quota().bytesMax());
+  }
+
+  private long routerBytesMax() {
+    return Math.min(process.statementBytesMax(), tenant.rows().pool().bytesMax());
   }
 
   /// Fails if the statement must stop.
@@ -87,10 +102,23 @@ public final class MemoryBudget implements ExpressionMemory, AutoCloseable {
   /// Computed values have their own pool, because a sort fills the pool for rows before it spills.
   @Override
   public void onAllocated(long bytes) {
-    if (!closed) {
-      process.reserveComputed(bytes);
-      computedBytes += bytes;
+    if (closed) {
+      return;
     }
+    PoolShare share = tenant.computedValues();
+    if (computedBytes + bytes <= BEYOND_QUOTA_BYTES) {
+      share.pool().forceReserve(bytes);
+    } else if (!share.pool().tryReserve(bytes)) {
+      TenantMemory.requireWithinQuota(share, "the values of expressions");
+      throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for the values of expressions")
+          .withDetail(
+              "Values being computed may use %d bytes in total. %s"
+                  .formatted(share.pool().bytesMax(), FairShare.RESERVE_NOTE))
+          .withHint(
+              "Compute smaller values, retry with fewer concurrent statements, or increase the "
+                  + "servers' heap.");
+    }
+    computedBytes += bytes;
   }
 
   @Override
@@ -117,7 +145,7 @@ public final class MemoryBudget implements ExpressionMemory, AutoCloseable {
   /// Releases the values that expressions have computed so far.
   public void releaseComputed() {
     if (computedBytes > 0) {
-      process.releaseComputed(computedBytes);
+      tenant.computedValues().pool().release(computedBytes);
       computedBytes = 0;
     }
   }
@@ -143,7 +171,12 @@ public final class MemoryBudget implements ExpressionMemory, AutoCloseable {
           .withHint("Read fewer rows or columns, or raise router.sql.statement-bytes-max.");
     }
     if (!reservation.tryGrow(bytes)) {
-      process.cancelLargest(this, bytes);
+      if (reservation.bytes() + bytes > BEYOND_QUOTA_BYTES) {
+        TenantMemory.requireWithinQuota(rows(), "rows that cannot spill");
+      }
+      if (!process.mayBorrow(rows(), bytes)) {
+        process.cancelLargest(this, bytes);
+      }
       reservation.forceGrow(bytes);
     }
     process.addHolder(this);
@@ -158,12 +191,18 @@ public final class MemoryBudget implements ExpressionMemory, AutoCloseable {
       return true;
     }
     long floor = process.statementBytesMax() / OPERATOR_FLOOR_DIVISOR;
+    long most = routerBytesMax();
     if (operatorBytes + bytes > floor
-        && reservation.bytes() + bytes > bytesMax() - bytesMax() / UNSPILLABLE_DIVISOR) {
+        && reservation.bytes() + bytes > most - most / UNSPILLABLE_DIVISOR) {
       return false;
     }
-    if (!reservation.tryGrow(bytes)) {
-      if (operatorBytes + bytes > Math.min(floor, GUARANTEED_BYTES)) {
+    TenantMeter memory = tenant.account().memory();
+    boolean withinQuota = memory.leavesFree(bytes, UNSPILLABLE_DIVISOR);
+    if (!withinQuota || !reservation.tryGrow(bytes)) {
+      long guaranteed =
+          withinQuota ? GUARANTEED_BYTES : Math.clamp(bytesMax() / OPERATOR_FLOOR_DIVISOR, BEYOND_QUOTA_BYTES, GUARANTEED_BYTES);
+      if (operatorBytes + bytes > Math.min(floor, guaranteed)
+          && !(withinQuota && process.mayBorrow(rows(), bytes))) {
         return false;
       }
       reservation.forceGrow(bytes);
@@ -172,9 +211,9 @@ public final class MemoryBudget implements ExpressionMemory, AutoCloseable {
     return true;
   }
 
-  /// Reserves memory in {@link ProcessMemory#overdrafts}, and returns whether it did.
+  /// Reserves memory in {@link TenantMemory#overdrafts}, and returns whether it did.
   boolean overdraw(long bytes) {
-    boolean reserved = !closed && process.overdrafts().tryReserve(bytes);
+    boolean reserved = !closed && tenant.overdrafts().pool().tryReserve(bytes);
     overdrawnBytes += reserved ? bytes : 0;
     return reserved;
   }
@@ -182,7 +221,7 @@ public final class MemoryBudget implements ExpressionMemory, AutoCloseable {
   void repay(long bytes) {
     if (!closed && bytes > 0) {
       overdrawnBytes -= bytes;
-      process.overdrafts().release(bytes);
+      tenant.overdrafts().pool().release(bytes);
     }
   }
 
@@ -201,20 +240,26 @@ public final class MemoryBudget implements ExpressionMemory, AutoCloseable {
   }
 
   boolean hasDisk() {
-    return process.space().isEnabled();
+    return tenant.space().isEnabled();
   }
 
   SpillFile file(List<SqlType> types, LongConsumer spilled) {
     if (closed) {
       throw new IllegalStateException("the statement has ended");
     }
-    SpillFile file = new SpillFile(this, process.space(), types, spilled);
+    SpillSpace space = sessionSpill == null ? tenant.space() : tenant.space().within(sessionSpill);
+    SpillFile file = new SpillFile(this, space, types, spilled);
     files.add(file);
     return file;
   }
 
   void closed(SpillFile file) {
     files.remove(file);
+  }
+
+  /// Returns the tenant's share of the pool for rows. Any thread.
+  PoolShare rows() {
+    return tenant.rows();
   }
 
   /// Returns the reserved bytes of rows. Any thread.

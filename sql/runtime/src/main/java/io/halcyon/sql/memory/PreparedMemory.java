@@ -3,10 +3,17 @@ package io.halcyon.sql.memory;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.core.memory.MemoryReservation;
+import io.halcyon.core.tenant.FairPool;
+import io.halcyon.core.tenant.FairShare;
+import io.halcyon.core.tenant.PoolShare;
+import io.halcyon.core.tenant.Tenant;
+import io.halcyon.core.tenant.TenantAccount;
+import io.halcyon.core.tenant.TenantAccounts;
 import io.halcyon.sql.error.SqlError;
 
 /// The memory pool for the state that a process's sessions retain between requests: prepared
-/// statements, portals, settings and savepoints. Thread-safe.
+/// statements, portals, settings and savepoints. A session uses it {@linkplain #of as its tenant}.
+/// Thread-safe.
 public final class PreparedMemory {
   /// A reservation gets this much even if the pool is full.
   private static final long GUARANTEED_BYTES = 64 << 10;
@@ -26,9 +33,13 @@ public final class PreparedMemory {
   /// The same for the cached statements of routines, which are bound again if they do not fit.
   private static final int CACHE_DIVISOR = 8;
 
+  private final Pools pools;
+  private final PoolShare share;
   private final MemoryPool pool;
   private final MemoryPool replayPool;
   private final MemoryPool cachePool;
+
+  private record Pools(FairPool retained, FairPool replay, FairPool cache, TenantAccounts accounts) {}
 
   /// The purpose of a reservation, for its error message.
   public enum Use {
@@ -46,18 +57,42 @@ public final class PreparedMemory {
   }
 
   public PreparedMemory(long bytesMax) {
-    this(new MemoryPool(bytesMax));
+    this(bytesMax, new TenantAccounts());
   }
 
-  private PreparedMemory(MemoryPool pool) {
-    this.pool = pool;
-    this.replayPool = new MemoryPool(pool.bytesMax() / REPLAY_DIVISOR);
-    this.cachePool = new MemoryPool(pool.bytesMax() / CACHE_DIVISOR);
+  /// @param accounts in which the memory also counts
+  public PreparedMemory(long bytesMax, TenantAccounts accounts) {
+    this(
+        new Pools(
+            new FairPool(bytesMax),
+            new FairPool(bytesMax / REPLAY_DIVISOR),
+            new FairPool(bytesMax / CACHE_DIVISOR),
+            accounts),
+        Tenant.SYSTEM);
+  }
+
+  private PreparedMemory(Pools pools, Tenant tenant) {
+    TenantAccount account = pools.accounts().of(tenant);
+    this.pools = pools;
+    this.share = pools.retained().memoryOf(account);
+    this.pool = share.pool();
+    this.replayPool = pools.replay().memoryOf(account).pool();
+    this.cachePool = pools.cache().memoryOf(account).pool();
   }
 
   /// Returns a pool of a quarter of the heap.
+  public static PreparedMemory ofHeap(TenantAccounts accounts) {
+    return new PreparedMemory(Runtime.getRuntime().maxMemory() / 4, accounts);
+  }
+
+  /// Like {@link #ofHeap(TenantAccounts)}, with accounts of its own.
   public static PreparedMemory ofHeap() {
-    return new PreparedMemory(MemoryPool.ofHeap(4));
+    return ofHeap(new TenantAccounts());
+  }
+
+  /// Returns the same pools for a session of a tenant.
+  public PreparedMemory of(Tenant tenant) {
+    return new PreparedMemory(pools, tenant);
   }
 
   /// Estimates the size of a prepared statement, without the expansion of views and `*`.
@@ -105,10 +140,11 @@ public final class PreparedMemory {
   /// @throws SqlError 53200 if the pool is full
   public void resize(MemoryReservation reservation, long size, Use use) {
     if (!tryResize(reservation, size)) {
+      TenantMemory.requireWithinQuota(share, use.what);
       throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for " + use.what)
           .withDetail(
-              "Prepared statements, settings and savepoints of all sessions of this router may take %d bytes; this session's %s take %d."
-                  .formatted(pool.bytesMax(), use.what, reservation.bytes()))
+              "Prepared statements, settings and savepoints of all sessions of this router may take %d bytes; this session's %s take %d. %s"
+                  .formatted(pool.bytesMax(), use.what, reservation.bytes(), FairShare.RESERVE_NOTE))
           .withHint(use.remedy + ", or increase the router's heap: they may use a quarter of it.");
     }
   }

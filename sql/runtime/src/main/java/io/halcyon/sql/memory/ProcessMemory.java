@@ -1,71 +1,112 @@
 package io.halcyon.sql.memory;
 
 import io.halcyon.core.failure.SqlState;
-import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.core.memory.MemoryReservation;
+import io.halcyon.core.tenant.FairPool;
+import io.halcyon.core.tenant.FairShare;
+import io.halcyon.core.tenant.PoolShare;
+import io.halcyon.core.tenant.Quotas;
+import io.halcyon.core.tenant.Tenant;
+import io.halcyon.core.tenant.TenantAccount;
+import io.halcyon.core.tenant.TenantAccounts;
+import io.halcyon.core.tenant.WeakValues;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.ValueLimit;
-import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
-/// The memory pools of all statements of the process. Thread-safe.
+/// The memory pools of all statements of the process. What a thread reserves is charged to the
+/// tenant for which it works (docs/internals/tenant-pools.md). Thread-safe.
 ///
 /// When the pool for rows is full, operators that can spill are refused and spill to disk. For
-/// operators that cannot, the statement that holds the most memory is cancelled. Its memory counts
-/// as free from then on, although the statement only stops at its next batch. Until then, the pool
-/// may exceed its limit by at most half.
+/// operators that cannot, the largest statement of the heaviest tenant is cancelled. Its memory
+/// counts as free from then on, although the statement only stops at its next batch. Until then,
+/// the pool may exceed its limit by at most half.
 public final class ProcessMemory {
   /// Every session gets this much for temporary tables, so that sessions that never release memory
   /// cannot starve it.
   private static final long TEMPORARY_BYTES_MIN = 16 << 10;
 
-  private final MemoryPool rows;
-  private final MemoryPool temporaryTables;
-  private final MemoryPool cachedTables;
-  private final MemoryPool computedValues = new MemoryPool(2 * ValueLimit.BYTES_MAX);
-  private final MemoryPool overdrafts = new MemoryPool(ValueLimit.BYTES_MAX);
+  /// A tenant that spills in place of a heavier one leaves the pool's limit divided by this.
+  private static final int BORROW_DIVISOR = 40;
+
+  private final FairPool rows;
+  private final FairPool temporaryTables;
+  private final FairPool cachedTables;
+  private final FairPool computedValues = new FairPool(2 * ValueLimit.BYTES_MAX);
+  private final FairPool overdrafts = new FairPool(ValueLimit.BYTES_MAX);
+  private final TenantAccounts accounts = new TenantAccounts();
+  private final WeakValues<Tenant, TenantMemory> tenants = new WeakValues<>(this::newTenant);
   private final long statementBytesMax;
   private final SpillSpace space;
   private final Set<MemoryBudget> holders = ConcurrentHashMap.newKeySet();
+  private volatile Supplier<Tenant> currentTenant = () -> Tenant.SYSTEM;
 
   /// @param bytesMax the limit for all statements together
   /// @param statementBytesMax the limit for one statement
   /// @param space the disk space for spilled rows
   public ProcessMemory(long bytesMax, long statementBytesMax, SpillSpace space) {
-    this.rows = new MemoryPool(bytesMax);
+    this.rows = new FairPool(bytesMax);
     this.temporaryTables = rows.newSubpool(bytesMax / 2);
     this.cachedTables = rows.newSubpool(bytesMax / 4);
     this.statementBytesMax = statementBytesMax;
     this.space = space;
   }
 
+  /// Starts to tell tenants apart. Until then, all work is the cluster's own.
+  ///
+  /// @param current supplies the tenant for which the calling thread works
+  public void chargeTenants(Supplier<Tenant> current, Quotas.Source quotas) {
+    accounts.readQuotasFrom(quotas);
+    currentTenant = current;
+  }
+
+  /// Returns what each tenant holds, in these pools and in others that charge the same accounts.
+  public TenantAccounts accounts() {
+    return accounts;
+  }
+
+  private TenantMemory newTenant(Tenant tenant) {
+    TenantAccount account = accounts.of(tenant);
+    return new TenantMemory(
+        account,
+        rows.memoryOf(account),
+        computedValues.memoryOf(account),
+        overdrafts.memoryOf(account),
+        space.of(account));
+  }
+
+  private TenantMemory current() {
+    return tenants.get(currentTenant.get());
+  }
+
   /// Opens the budget of a statement.
   ///
   /// @param cancelled polled periodically; if it is true, the statement fails (57014)
   public MemoryBudget statement(BooleanSupplier cancelled) {
-    return new MemoryBudget(this, cancelled);
+    return new MemoryBudget(this, current(), null, cancelled);
+  }
+
+  /// Returns what opens the budgets of one session's statements.
+  ///
+  /// @param spillBytesMax supplies the session's limit on its temporary files
+  public Supplier<MemoryBudget> session(BooleanSupplier cancelled, LongSupplier spillBytesMax) {
+    SessionSpill spill = new SessionSpill(spillBytesMax);
+    return () -> new MemoryBudget(this, current(), spill, cancelled);
   }
 
   /// Returns how many bytes are reserved.
   public long bytes() {
-    return rows.bytes();
+    return rows.held();
   }
 
+  /// Returns the disk space, as the calling thread's tenant sees it.
   public SpillSpace space() {
-    return space;
-  }
-
-  /// Returns the pool for the rows that operators retain.
-  MemoryPool rows() {
-    return rows;
-  }
-
-  /// Returns the pool for aggregate states that cannot spill and get no memory from {@link #rows}.
-  MemoryPool overdrafts() {
-    return overdrafts;
+    return current().space();
   }
 
   public long statementBytesMax() {
@@ -81,87 +122,75 @@ public final class ProcessMemory {
     holders.remove(statement);
   }
 
-  /// Cancels the largest statements until `count` more bytes fit once they have ended.
-  ///
-  /// @throws SqlError 53200 if the requesting statement is the largest
-  synchronized void cancelLargest(MemoryBudget requester, long count) {
-    if (rows.bytes() + count > rows.bytesMax() + rows.bytesMax() / 2) {
-      throw exhausted();
+  /// Returns whether a tenant that has exceeded its share of the reserve may have `count` more
+  /// bytes, because another holds twice as much. That one then spills when it next grows.
+  boolean mayBorrow(PoolShare share, long count) {
+    if (!share.pool().fits(count + rows.capacity() / BORROW_DIVISOR)) {
+      return false;
     }
-    long ending =
-        holders.stream().filter(MemoryBudget::revoked).mapToLong(MemoryBudget::held).sum();
-    while (!rows.fits(count - ending)) {
-      MemoryBudget largest = largest();
-      if (largest == null || largest == requester || largest.held() <= requester.held() + count) {
-        throw exhausted();
-      }
-      ending += largest.held();
-      largest.revoke();
-    }
+    return holders.stream()
+        .map(MemoryBudget::rows)
+        .anyMatch(
+            other ->
+                other.tenant().database() == share.tenant().database()
+                    ? other.heldByTenant() >= 2 * (share.heldByTenant() + count)
+                        && share.pool().fits(count + 2 * rows.capacity() / BORROW_DIVISOR)
+                    : other.heldByDatabase() >= 2 * (share.heldByDatabase() + count));
   }
 
-  private @Nullable MemoryBudget largest() {
-    return holders.stream()
-        .filter(holder -> !holder.revoked())
-        .max(Comparator.comparingLong(MemoryBudget::held))
-        .orElse(null);
+  /// Cancels statements of the heaviest tenants until `count` more bytes fit once they have ended.
+  ///
+  /// @throws SqlError 53200 if the requesting statement is the one to cancel
+  synchronized void cancelLargest(MemoryBudget requester, long count) {
+    List<MemoryBudget> victims =
+        rows.held() + count > rows.capacity() + rows.capacity() / 2
+            ? null
+            : new MemoryVictims(holders, requester, count).choose();
+    if (victims == null) {
+      throw exhausted();
+    }
+    victims.forEach(MemoryBudget::revoke);
   }
 
   /// Returns the error for the statement that is cancelled.
   SqlError exhausted() {
     return new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for the statements of this router")
         .withDetail(
-            "All statements together may hold %d bytes of rows; the largest is canceled."
-                .formatted(rows.bytesMax()))
+            "All statements together may hold %d bytes of rows; the largest is canceled, in the database and role that hold the most. %s"
+                .formatted(rows.capacity(), FairShare.RESERVE_NOTE))
         .withHint(
             "Retry with fewer concurrent statements, read fewer rows, or raise "
                 + "router.sql.memory-bytes-max.");
   }
 
-  /// Returns an empty reservation for a session's temporary tables. They outlive their statements,
-  /// so they may use only half of the pool for rows.
-  public MemoryReservation newTemporaryReservation() {
-    return temporaryTables.newReservation();
+  /// Returns the pool for the temporary tables of the calling thread's tenant. They outlive their
+  /// statements, so they may use only half of the pool for rows.
+  public PoolShare temporaryTables() {
+    return temporaryTables.memoryOf(current().account());
   }
 
   /// Returns an empty reservation for a cached table. Together they may use a quarter of the pool
   /// for rows.
-  public MemoryReservation newTableCacheReservation() {
-    return cachedTables.newReservation();
+  ///
+  /// @param owner the table's database and owner, whose limit on memory does not count it
+  public MemoryReservation newTableCacheReservation(Tenant owner) {
+    return cachedTables.shareOf(owner, false).pool().newReservation();
   }
 
-  /// Grows or shrinks a reservation for temporary tables to `size` bytes.
+  /// Grows or shrinks a reservation in {@link #temporaryTables} to `size` bytes.
   ///
   /// @throws SqlError 53200 if the memory is not available
-  public void resizeTemporary(MemoryReservation reservation, long size) {
+  public static void resizeTemporary(PoolShare share, MemoryReservation reservation, long size) {
     if (!reservation.tryResize(size, TEMPORARY_BYTES_MIN)) {
+      TenantMemory.requireWithinQuota(share, "temporary tables");
       throw new SqlError(SqlState.OUT_OF_MEMORY, "temporary tables take too much memory")
           .withDetail(
               ("Temporary tables of all sessions of this router may use %d bytes; this session's"
-                      + " use %d.")
-                  .formatted(temporaryTables.bytesMax(), reservation.bytes()))
+                      + " use %d. %s")
+                  .formatted(share.pool().bytesMax(), reservation.bytes(), FairShare.RESERVE_NOTE))
           .withHint(
               "Use a regular table, or increase the router's heap: temporary tables may use one"
                   + " eighth of it.");
     }
-  }
-
-  /// Reserves memory for short-lived expression values.
-  ///
-  /// @throws SqlError 53200 if the memory is not available
-  void reserveComputed(long count) {
-    if (!computedValues.tryReserve(count)) {
-      throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for the values of expressions")
-          .withDetail(
-              "Values being computed may use %d bytes in total."
-                  .formatted(computedValues.bytesMax()))
-          .withHint(
-              "Compute smaller values, retry with fewer concurrent statements, or increase the "
-                  + "servers' heap.");
-    }
-  }
-
-  void releaseComputed(long count) {
-    computedValues.release(count);
   }
 }

@@ -3,6 +3,12 @@ package io.halcyon.sql.memory;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.memory.MemoryPool;
+import io.halcyon.core.tenant.FairPool;
+import io.halcyon.core.tenant.FairShare;
+import io.halcyon.core.tenant.PoolShare;
+import io.halcyon.core.tenant.Quota;
+import io.halcyon.core.tenant.Tenant;
+import io.halcyon.core.tenant.TenantAccount;
 import io.halcyon.sql.error.SqlError;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -12,22 +18,58 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
-/// The disk space for the spilled rows of all statements of the process. Thread-safe.
+/// The disk space for the spilled rows of all statements of the process, as one tenant sees it.
+/// Thread-safe.
 ///
 /// A file is unlinked as soon as it is open, so the operating system frees it when it is closed or
 /// the process exits. There is nothing to clean up after a crash.
 public final class SpillSpace {
   private final Path directory;
+  private final FairPool shared;
+  private final AtomicLong written;
+  private final TenantAccount account;
+  private final PoolShare share;
   private final MemoryPool pool;
-  private final AtomicLong written = new AtomicLong();
+  private final @Nullable SessionSpill session;
 
   /// @param directory the directory for the files; created on first use, accessible only to its
   ///   owner
   /// @param bytesMax the limit on the total size of the files; 0 disables spilling
   public SpillSpace(Path directory, long bytesMax) {
+    this(
+        directory,
+        new FairPool(bytesMax),
+        new AtomicLong(),
+        TenantAccount.unlisted(Tenant.SYSTEM),
+        null);
+  }
+
+  private SpillSpace(
+      Path directory,
+      FairPool shared,
+      AtomicLong written,
+      TenantAccount account,
+      @Nullable SessionSpill session) {
     this.directory = directory;
-    this.pool = new MemoryPool(bytesMax);
+    this.shared = shared;
+    this.written = written;
+    this.account = account;
+    this.share = shared.spillOf(account);
+    this.pool = share.pool();
+    this.session = session;
+  }
+
+  /// Returns the same space for a tenant. Bytes must be released where they were reserved.
+  public SpillSpace of(TenantAccount tenant) {
+    return new SpillSpace(directory, shared, written, tenant, null);
+  }
+
+  /// Returns the same space for a new file of a session, to be used by that session's thread.
+  SpillSpace within(SessionSpill limit) {
+    limit.refresh();
+    return new SpillSpace(directory, shared, written, account, limit);
   }
 
   /// Returns the system's directory for temporary files.
@@ -41,12 +83,12 @@ public final class SpillSpace {
   }
 
   /// Returns whether work that can do without disk space may write this many bytes. Such work
-  /// leaves half of the space to statements that would fail without it.
+  /// leaves half of the space, and of the tenant's limit, to statements that would fail without it.
   public boolean hasSpare(long count) {
-    return pool.bytes() + count <= pool.bytesMax() / 2;
+    return pool.bytes() + count <= pool.bytesMax() / 2 && account.spill().leavesFree(count, 2);
   }
 
-  /// Returns how many bytes are in use.
+  /// Returns how many bytes all tenants use.
   public long bytes() {
     return pool.bytes();
   }
@@ -85,19 +127,43 @@ public final class SpillSpace {
 
   /// Reserves disk space for bytes that are about to be written.
   ///
-  /// @throws SqlError 53100 if the space is exhausted
+  /// @throws SqlError 53100 if the space is exhausted, 53400 if they exceed a `temp_file_limit`
   public void reserve(long count) {
     if (!pool.tryReserve(count)) {
-      throw new SqlError(SqlState.DISK_FULL, "temporary files take too much disk space")
-          .withDetail(
-              "All statements of this router may use %d bytes together.".formatted(pool.bytesMax()))
-          .withHint("Read fewer rows or columns, or raise router.sql.spill-bytes-max.");
+      throw refusal();
+    }
+    if (session != null) {
+      try {
+        session.reserve(count);
+      } catch (SqlError exceeded) {
+        pool.release(count);
+        throw exceeded;
+      }
     }
     written.addAndGet(count);
   }
 
+  private SqlError refusal() {
+    Quota quota = share.exceededQuota();
+    if (quota != null) {
+      return new SqlError(
+              SqlState.CONFIGURATION_LIMIT_EXCEEDED,
+              "temporary file size exceeds " + quota.description())
+          .withDetail("The limit covers all of its sessions on this router.")
+          .withHint("Sort or write fewer rows at once, or ask a superuser to raise the limit.");
+    }
+    return new SqlError(SqlState.DISK_FULL, "temporary files take too much disk space")
+        .withDetail(
+            "All statements of this router may use %d bytes together. %s"
+                .formatted(pool.bytesMax(), FairShare.RESERVE_NOTE))
+        .withHint("Read fewer rows or columns, or raise router.sql.spill-bytes-max.");
+  }
+
   public void release(long count) {
     pool.release(count);
+    if (session != null) {
+      session.release(count);
+    }
   }
 
   /// Converts an I/O failure to the error for the client.

@@ -4,6 +4,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.memory.MemoryReservation;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -86,7 +87,7 @@ public final class TableCache {
             evictOutdated(catalog);
             catalog.cachedTables().stream()
                 .filter(this::isDue)
-                .forEach(each -> load(each, timestamp));
+                .forEach(each -> load(each, ownerOf(each, catalog), timestamp));
           } finally {
             loading.set(false);
           }
@@ -112,8 +113,12 @@ public final class TableCache {
         : !failed.permanent() && clock.monotonicNanos() - failed.nanos() > RETRY.toNanos();
   }
 
-  private void load(TableDescriptor table, long timestamp) {
-    MemoryReservation reservation = memory.newTableCacheReservation();
+  private static Tenant ownerOf(TableDescriptor table, CatalogSnapshot catalog) {
+    return new Tenant(catalog.databaseOf(table), catalog.owner(table.id()).id());
+  }
+
+  private void load(TableDescriptor table, Tenant owner, long timestamp) {
+    MemoryReservation reservation = memory.newTableCacheReservation(owner);
     try {
       if (storage.readSnapshotAt(timestamp, snapshot -> read(table, snapshot, reservation))) {
         failures.remove(table.id());
@@ -146,7 +151,7 @@ public final class TableCache {
           return false;
         }
         if (!reservation.tryResize(bytes, 0)) {
-          onFailure(table, "a quarter of router.sql.memory-bytes-max is not enough", false);
+          onFailure(table, "its share of a quarter of router.sql.memory-bytes-max is not enough", false);
           return false;
         }
         keys.addAll(page.keys());

@@ -2,6 +2,7 @@ package io.halcyon.sql.engine.transaction;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.memory.MemoryReservation;
+import io.halcyon.core.tenant.PoolShare;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.bound.TableAccess.RowLock;
@@ -33,11 +34,14 @@ final class TemporaryRows implements TableStorage, LocalRows {
   private final List<UndoRecord> undo = new ArrayList<>();
   private final Savepoints<Integer> savepoints = new Savepoints<>();
   private final ProcessMemory memory;
-  private final MemoryReservation reservation;
+  // Taken at the first write, when the thread works for the session's tenant.
+  private @Nullable Held held;
   // The part of the reservation that table definitions use, and the part of that for committed
   // definitions.
   private long definitions;
   private long committedDefinitions;
+
+  private record Held(PoolShare share, MemoryReservation reservation) {}
 
   /// @param before the key's previous value; null if it was absent
   private record UndoRecord(byte[] key, byte @Nullable [] before) {}
@@ -45,7 +49,6 @@ final class TemporaryRows implements TableStorage, LocalRows {
   /// All tables and one transaction's undo log together may use as much memory as a statement.
   TemporaryRows(ProcessMemory memory) {
     this.memory = memory;
-    this.reservation = memory.newTemporaryReservation();
   }
 
   @Override
@@ -141,7 +144,7 @@ final class TemporaryRows implements TableStorage, LocalRows {
   public void putDerived(byte[] key, byte @Nullable [] value) {
     // The previous value stays in the undo log, so its memory is not released.
     long more = size(key, value);
-    if (reservation.bytes() + more > memory.statementBytesMax()) {
+    if (reservedBytes() + more > memory.statementBytesMax()) {
       throw new SqlError(SqlState.OUT_OF_MEMORY, "temporary tables take too much memory")
           .withDetail("The limit per session is %d bytes.".formatted(memory.statementBytesMax()));
     }
@@ -176,7 +179,18 @@ final class TemporaryRows implements TableStorage, LocalRows {
   }
 
   private void change(long count) {
-    memory.resizeTemporary(reservation, reservation.bytes() + count);
+    if (count == 0) {
+      return;
+    }
+    if (held == null) {
+      PoolShare share = memory.temporaryTables();
+      held = new Held(share, share.pool().newReservation());
+    }
+    ProcessMemory.resizeTemporary(held.share(), held.reservation(), reservedBytes() + count);
+  }
+
+  private long reservedBytes() {
+    return held == null ? 0 : held.reservation().bytes();
   }
 
   private byte @Nullable [] set(byte[] key, byte @Nullable [] value) {
@@ -225,6 +239,6 @@ final class TemporaryRows implements TableStorage, LocalRows {
     committedDefinitions = 0;
     rollback();
     rows.clear();
-    reservation.releaseAll();
+    change(-reservedBytes());
   }
 }
