@@ -126,6 +126,13 @@ public final class CatalogLeases {
     return lease != null && isValid(lease) ? lease : null;
   }
 
+  /// Returns whether a lease shows that the roles and databases of a committed catalog version are
+  /// still current. Never blocks.
+  public boolean coversSharedObjectsOf(long version) {
+    CatalogLease lease = current();
+    return lease != null && lease.version() == version;
+  }
+
   private long renewalNanos() {
     return duration.toNanos() / RENEWALS_PER_LEASE;
   }

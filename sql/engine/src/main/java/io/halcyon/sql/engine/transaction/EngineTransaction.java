@@ -10,6 +10,7 @@ import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.catalog.store.ObjectIds;
+import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.catalog.store.TablespaceRules;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
@@ -424,6 +425,10 @@ public final class EngineTransaction implements DdlTransaction {
     return hasSnapshotPerStatement()
         ? null
         : new ObservedState(storage, storage.readTimestamp(), schema.lockRequests());
+  }
+
+  StatisticsCache statistics() {
+    return resources.statistics();
   }
 
   public long bytesMax() {

@@ -4,10 +4,12 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.CatalogEdit;
+import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.ObjectIds;
 import io.halcyon.sql.catalog.store.SpareObjectIds;
 import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.engine.catalog.LayoutCache;
+import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.sql.table.TableLayout;
 import java.util.function.Consumer;
@@ -162,6 +164,11 @@ public final class TransactionCatalog {
 
   boolean isLatest() {
     return storage.latest().snapshot().version() == committed.snapshot().version();
+  }
+
+  /// Returns whether the catalog is still current in another snapshot, which has read something.
+  public boolean isCurrentIn(StorageReads other) {
+    return CatalogStore.version(other) == stored.version();
   }
 
   /// Switches to the cluster's newest catalog if possible. Returns whether the catalog changed.

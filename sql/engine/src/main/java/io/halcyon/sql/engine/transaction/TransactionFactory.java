@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.transaction;
 
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.ReadVersions;
 import io.halcyon.sql.catalog.store.SpareObjectIds;
@@ -63,6 +64,11 @@ public final class TransactionFactory {
     this.memory = memory;
     this.clock = clock;
     this.onUse = onUse;
+  }
+
+  /// Returns the newest catalog that this process has read, without blocking.
+  public CatalogSnapshot newestCatalog() {
+    return catalogs.cached();
   }
 
   /// Begins an internal read-only transaction on a database. It has no temporary tables and cannot
