@@ -124,22 +124,32 @@ public final class BulkAccess {
   public long bytesOf(List<byte[]> prefixes) {
     long bytes = 0;
     for (int from = 0; from < prefixes.size(); from += PREFIXES_MAX) {
-      ShardSizeRequest.Builder request = ShardSizeRequest.newBuilder();
-      prefixes.stream()
-          .skip(from)
-          .limit(PREFIXES_MAX)
-          .map(ByteString::copyFrom)
-          .forEach(request::addPrefixes);
-      Call call = Call.newBuilder().setShardSize(request).build();
-      bytes +=
-          calls
-              .retryOnRingChange(
-                  map -> sendToAll(OpKind.READ_CALL, call, map.shardsOfPrefixes(prefixes), map))
-              .stream()
-              .mapToLong(CallResult::getShardSize)
-              .sum();
+      bytes += askSizes(prefixes, from, 0).stream().mapToLong(CallResult::getShardSize).sum();
     }
     return bytes;
+  }
+
+  /// See {@link io.halcyon.sql.storage.Storage#liveBytesOf}.
+  public long[] liveBytesOf(List<byte[]> prefixes, int blocks) {
+    long[] bytes = new long[prefixes.size()];
+    for (int from = 0; from < prefixes.size(); from += PREFIXES_MAX) {
+      for (CallResult ofShard : askSizes(prefixes, from, blocks)) {
+        for (int i = 0; i < ofShard.getShardSizes().getBytesCount(); i++) {
+          bytes[from + i] += ofShard.getShardSizes().getBytes(i);
+        }
+      }
+    }
+    return bytes;
+  }
+
+  /// Asks the shards about as many prefixes from a position on as one request may have.
+  private List<CallResult> askSizes(List<byte[]> prefixes, int from, int blocks) {
+    List<byte[]> part = prefixes.subList(from, Math.min(prefixes.size(), from + PREFIXES_MAX));
+    ShardSizeRequest.Builder request = ShardSizeRequest.newBuilder().setSampleBlocks(blocks);
+    part.forEach(prefix -> request.addPrefixes(ByteString.copyFrom(prefix)));
+    Call call = Call.newBuilder().setShardSize(request).build();
+    return calls.retryOnRingChange(
+        map -> sendToAll(OpKind.READ_CALL, call, map.shardsOfPrefixes(part), map));
   }
 
   private List<CallResult> sendToAll(OpKind kind, Call call, List<Integer> shards, ShardMap map) {

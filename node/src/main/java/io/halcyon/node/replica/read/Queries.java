@@ -4,21 +4,17 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.replica.command.Command;
 import io.halcyon.node.replica.command.Expiry;
-import io.halcyon.node.replica.ownership.Purge;
 import io.halcyon.node.replica.state.LoadSampler;
 import io.halcyon.node.replica.state.Ownership;
 import io.halcyon.node.replica.state.ReplicaData;
-import io.halcyon.node.replica.state.ReplicaRole;
 import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.internal.v1.ShardMultiGetRequest;
 import io.halcyon.proto.internal.v1.ShardScanRequest;
 import io.halcyon.proto.internal.v1.ShardScanResponse;
-import io.halcyon.proto.internal.v1.ShardSizeRequest;
 import io.halcyon.proto.v1.GetResponse;
 import io.halcyon.proto.v1.KeyValue;
 import io.halcyon.proto.v1.MultiGetResponse;
@@ -43,12 +39,6 @@ final class Queries {
   private static final int SCAN_LIMIT_MAX = 10_000;
   private static final int SCAN_BYTES_MAX = 4 << 20;
   private static final int RESPONSE_BYTES_MAX = 8 << 20;
-  private static final int PREFIXES_MAX = 1_000;
-
-  /// The records that a size request measures, over all of its prefixes: a few milliseconds of
-  /// work.
-  private static final int SIZE_RECORDS_MAX = 16_384;
-
   private static final byte[] NO_VALUE = {};
 
   private Queries() {}
@@ -198,34 +188,6 @@ final class Queries {
       }
       return CallResult.newBuilder().setMultiGet(response).build().toByteArray();
     }
-  }
-
-  /// Returns the response with the stored size of some prefixes. The size is not as of any
-  /// timestamp, and only the leader serves it: a follower may have less data.
-  static byte[] size(ShardSizeRequest request, ReplicaRole role, ReplicaData data, Purge purge) {
-    if (role.servingTerm() == 0) {
-      throw new HalcyonException(role.notLeader());
-    }
-    long spread = 0;
-    long colocated = 0;
-    for (ByteString prefix : request.getPrefixesList()) {
-      byte[] start = prefix.toByteArray();
-      byte[] end = StoredKey.prefixEnd(start);
-      if (end == null || request.getPrefixesCount() > PREFIXES_MAX) {
-        throw new HalcyonException(
-            new Failure.Invalid(
-                "a size is of at most " + PREFIXES_MAX + " prefixes of stored keys"));
-      }
-      int recordsMax = SIZE_RECORDS_MAX / request.getPrefixesCount();
-      int group = StoredKey.colocationGroup(start);
-      if (group == ColocationGroups.NONE) {
-        spread += data.store().measurements().bytesOf(start, end, recordsMax);
-      } else if (data.ownership().ownsColocationGroup(group)) {
-        colocated += data.store().measurements().bytesOf(start, end, recordsMax);
-      }
-    }
-    long owned = colocated + Math.round(spread * purge.ownedFraction());
-    return CallResult.newBuilder().setShardSize(owned).build().toByteArray();
   }
 
   private static void requireResponseSize(int bytes) {

@@ -60,7 +60,7 @@ public final class ReadDispatcher {
           return;
         }
         if (call.hasShardSize()) {
-          reply.ok(Queries.size(call.getShardSize(), role, data, purge));
+          reply.ok(ShardSizes.respond(call.getShardSize(), role, data, purge));
           return;
         }
         query = query(call, request.epoch());

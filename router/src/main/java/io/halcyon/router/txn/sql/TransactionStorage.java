@@ -97,6 +97,11 @@ public final class TransactionStorage implements Storage {
   }
 
   @Override
+  public long[] liveBytesOf(List<byte[]> prefixes, int blocks) {
+    return bulk.liveBytesOf(prefixes, blocks);
+  }
+
+  @Override
   public void drop(byte[] start, byte[] end, long readUntil) {
     bulk.drop(start, end, readUntil);
   }

@@ -73,6 +73,12 @@ public interface Storage extends ClusterVersionSource {
   /// values, excluding replicas and old versions.
   long bytesOf(List<byte[]> prefixes);
 
+  /// Estimates for each prefix the uncompressed size of the keys that exist and their values.
+  /// Unlike {@link #bytesOf}, it never counts deleted keys. The upgrade must be finalized.
+  ///
+  /// @param blocks about how many blocks each shard reads; smaller data is measured exactly
+  long[] liveBytesOf(List<byte[]> prefixes, int blocks);
+
   /// Starts a bulk load of keys that no reader knows of.
   default KeyLoad load() {
     return load(() -> Long.MAX_VALUE);

@@ -256,6 +256,11 @@ public final class InMemoryStorage implements Storage {
   }
 
   @Override
+  public synchronized long[] liveBytesOf(List<byte[]> prefixes, int blocks) {
+    return prefixes.stream().mapToLong(prefix -> bytesOf(List.of(prefix))).toArray();
+  }
+
+  @Override
   public synchronized void drop(byte[] start, byte[] end, long readUntil) {
     committed.subMap(start, end).keySet().forEach(this::remove);
   }
