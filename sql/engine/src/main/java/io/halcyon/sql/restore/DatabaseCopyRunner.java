@@ -44,6 +44,10 @@ public record DatabaseCopyRunner(
 
   @Override
   public void run(RunningJob<DatabaseCopy> job) {
+    DatabaseCopy copy = job.specification();
+    statistics
+        .meter()
+        .requireRoomForCopy(catalogs.current(), copy.template(), copy.created(), copy.user());
     while (true) {
       job.awaitRunning();
       try {

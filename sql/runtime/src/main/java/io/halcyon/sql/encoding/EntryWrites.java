@@ -47,6 +47,15 @@ public interface EntryWrites {
   /// Returns the values of keys that never change, without locking or validating them.
   List<byte @Nullable []> peek(List<byte[]> keys);
 
+  /// Returns whether the table counts against a limit, so that {@link #onFreed} matters.
+  default boolean isMetered() {
+    return false;
+  }
+
+  /// Is told the size of a deleted value, or of an overwritten key and its value. The other methods
+  /// see only what is written, and the keys that are deleted.
+  default void onFreed(long bytes) {}
+
   /// Returns the version that rows are written with.
   default int rowVersion() {
     return RowVersions.NONE;

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// rows share one, and an unchanged value need not be written again. Thread-safe.
 public final class OutOfLineValues {
   /// Chunks are stored like the entries of an index with this number.
-  private static final int INDEX = 0;
+  public static final int INDEX = 0;
 
   static final int NAME_BYTES = 16;
 
@@ -225,6 +225,9 @@ public final class OutOfLineValues {
   public void write(
       byte[] key, byte[] whole, byte @Nullable [] before, boolean keepsKeys, EntryWrites writes) {
     Split stored = split(key, whole);
+    if (before != null) {
+      writes.onFreed(key.length + before.length);
+    }
     if (keepsKeys) {
       writes.putKeepingKeys(key, stored.row());
     } else {
@@ -252,11 +255,13 @@ public final class OutOfLineValues {
   /// Deletes a row and its out-of-line values.
   public void remove(byte[] key, byte[] row, EntryWrites writes) {
     writes.delete(key);
+    writes.onFreed(row.length);
     pointers(row).forEach(value -> remove(value, writes));
   }
 
   private void remove(Pointer value, EntryWrites writes) {
     keys(value).forEach(chunk -> writes.writeDerived(chunk, null));
+    writes.onFreed(value.length());
   }
 
   /// Reads the out-of-line value of a column.

@@ -63,7 +63,7 @@ public final class StatisticsCache implements KnownStatistics {
   public StatisticsCache(Storage storage, PhysicalClock clock) {
     this.storage = storage;
     this.clock = clock;
-    this.meter = new StorageMeter(storage);
+    this.meter = new StorageMeter(storage, clock);
     this.readAgainNanos = clock.monotonicNanos();
   }
 

@@ -1,41 +1,224 @@
 package io.halcyon.sql.catalog.store;
 
-import io.halcyon.core.key.KeyEncoder;
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
-import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.Limit;
+import io.halcyon.sql.catalog.Limits;
+import io.halcyon.sql.catalog.ObjectCounts;
+import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.Storage;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// Measures the bytes that databases and roles store. Thread-safe.
+/// Measures the bytes that databases and roles store, and has the accounts of those with a limit
+/// (docs/internals/tenant-limits.md). Thread-safe.
 public final class StorageMeter {
-  private final Storage storage;
+  /// The totals are reused for this many times as long as they took, and at least for a second.
+  private static final int REUSE_FACTOR = 20;
 
-  StorageMeter(Storage storage) {
-    this.storage = storage;
+  private static final long REUSE_NANOS_MIN = Duration.ofSeconds(1).toNanos();
+
+  /// The blocks that a shard reads for the totals, if there are few databases.
+  private static final int TOTALS_BLOCKS = 4_096;
+
+  /// An account with its limit in some version of the catalog.
+  record Quota(StorageAccount account, Limits limits) {
+    long bytesMax() {
+      return limits.get(Limit.STORED_BYTES);
+    }
+
+    SqlError exceeded(long stored, long added) {
+      return limits
+          .exceeded(Limit.STORED_BYTES, "size of stored data")
+          .withDetail("It stores about %d bytes, and %d would be added.".formatted(stored, added))
+          .withHint("Delete rows, or truncate or drop tables. An administrator can raise the limit.");
+    }
   }
 
-  /// Returns the sizes of all databases and owners. Blocks.
-  public StoredBytes totals(CatalogSnapshot catalog) {
-    CatalogSnapshot whole = catalog.whole();
-    Map<Integer, Long> byDatabase = new HashMap<>();
-    Map<Integer, Long> byOwner = new HashMap<>();
-    for (Descriptor object : whole.all()) {
-      if (object instanceof TableDescriptor table && !table.temporary()) {
-        List<byte[]> prefixes = new ArrayList<>();
-        for (IndexDescriptor index : table.indexes()) {
-          int number = index.storage() == 0 ? table.storage() : index.storage();
-          prefixes.add(new KeyEncoder().tablePrefix(number, index.number()).toBytes());
+  /// The quotas in the newest catalog that a writer has used.
+  ///
+  /// @param byHolder by the id of a database or role
+  /// @param byTable caches {@link #quotasOf}
+  private record Quotas(
+      CatalogSnapshot catalog, Map<Integer, Quota> byHolder, Map<Integer, List<Quota>> byTable) {}
+
+  private final Storage storage;
+  private final PhysicalClock clock;
+  private volatile Quotas quotas =
+      new Quotas(new CatalogSnapshot(0, List.of()), Map.of(), new ConcurrentHashMap<>());
+
+  // Guards the next two fields, and is held during a measurement.
+  private final Object totalsLock = new Object();
+  private @Nullable StoredBytes totals;
+  private long totalsUntilNanos;
+
+  StorageMeter(Storage storage, PhysicalClock clock) {
+    this.storage = storage;
+    this.clock = clock;
+  }
+
+  /// Returns whether any database or role has a limit on its stored bytes. Costs one comparison
+  /// while the version stays the same.
+  ///
+  /// @param committed a committed catalog, without temporary objects
+  public boolean hasLimits(CatalogSnapshot committed) {
+    if (committed.version() > quotas.catalog.version()) {
+      follow(committed.whole());
+    }
+    return !quotas.byHolder.isEmpty();
+  }
+
+  private synchronized void follow(CatalogSnapshot whole) {
+    Quotas old = quotas;
+    if (whole.version() <= old.catalog.version()) {
+      return;
+    }
+    Map<Integer, Quota> byHolder = new HashMap<>(old.byHolder);
+    for (int id : old.catalog.changedIds(whole)) {
+      Limits limits = Limits.of(whole.find(id));
+      Quota known = byHolder.remove(id);
+      if (limits.has(Limit.STORED_BYTES)) {
+        StorageAccount account =
+            known == null
+                ? new StorageAccount(id, storage, () -> quotas.catalog, clock)
+                : known.account;
+        byHolder.put(id, new Quota(account, limits));
+        if (known != null && hasOtherTables(old.catalog.find(id), whole.find(id), old.catalog)) {
+          account.invalidate();
         }
-        long bytes = storage.bytesOf(prefixes);
-        byDatabase.merge(whole.databaseOf(table), bytes, Long::sum);
-        byOwner.merge(whole.owner(table.id()).id(), bytes, Long::sum);
       }
     }
-    return new StoredBytes(byDatabase, byOwner);
+    quotas = new Quotas(whole, byHolder, new ConcurrentHashMap<>());
+  }
+
+  /// Returns whether a role has been given a table that existed before.
+  private static boolean hasOtherTables(
+      @Nullable Descriptor old, @Nullable Descriptor now, CatalogSnapshot before) {
+    return old instanceof RoleDescriptor earlier
+        && now instanceof RoleDescriptor role
+        && Lists.any(
+            earlier.objectsDifferingIn(role),
+            id ->
+                before.find(id) instanceof TableDescriptor
+                    && role.owns().contains(id)
+                    && !earlier.owns().contains(id));
+  }
+
+  /// Returns the quotas for which a table counts: those of its database and of its owner.
+  ///
+  /// @param edited whether the catalog has uncommitted changes
+  List<Quota> quotasOf(TableDescriptor table, CatalogSnapshot catalog, boolean edited) {
+    Quotas known = quotas;
+    if (table.temporary() || known.byHolder.isEmpty()) {
+      return List.of();
+    }
+    return edited || known.catalog.find(table.id()) == null
+        ? lookUp(table, catalog, known)
+        : known.byTable.computeIfAbsent(table.id(), _ -> lookUp(table, known.catalog, known));
+  }
+
+  private static List<Quota> lookUp(TableDescriptor table, CatalogSnapshot catalog, Quotas known) {
+    return Stream.of(catalog.databaseOf(table), catalog.owner(table.id()).id())
+        .flatMap(holder -> Stream.ofNullable(known.byHolder.get(holder)))
+        .toList();
+  }
+
+  /// Checks that there is room for the copy of a database. Its tables keep their owners, but all of
+  /// them must also fit into the limit of the role that makes the copy. Blocks.
+  ///
+  /// @param creator the id of that role
+  /// @throws SqlError 53400
+  public void requireRoomForCopy(
+      CatalogSnapshot committed, int template, DatabaseDescriptor created, int creator) {
+    if (!hasLimits(committed)) {
+      return;
+    }
+    Map<Integer, Long> byOwner = ofDatabase(committed.whole(), template, owners(committed), StorageAccount.PRECISE_BLOCKS);
+    long all = byOwner.values().stream().mapToLong(Long::longValue).sum();
+    Limits own = Limits.of(created);
+    if (all > own.get(Limit.STORED_BYTES)) {
+      throw own.exceeded(Limit.STORED_BYTES, "size of stored data")
+          .withDetail("The template stores about %d bytes.".formatted(all));
+    }
+    byOwner.put(creator, all);
+    byOwner.forEach((role, added) -> {
+      Quota quota = quotas.byHolder.get(role);
+      long stored = quota == null ? 0 : quota.account.exactIn(committed);
+      if (quota != null && added > 0 && stored + added > quota.bytesMax()) {
+        throw quota.exceeded(stored, added);
+      }
+    });
+  }
+
+  /// Returns the sizes of all databases and owners. They are reused for a time that grows
+  /// with their cost. Blocks.
+  ///
+  /// @throws io.halcyon.core.failure.HalcyonException if a shard is unavailable
+  public StoredBytes totals(CatalogSnapshot catalog) {
+    synchronized (totalsLock) {
+      long startNanos = clock.monotonicNanos();
+      if (totals == null || startNanos - totalsUntilNanos >= 0) {
+        CatalogSnapshot whole = catalog.whole();
+        Map<Integer, Long> byDatabase = new HashMap<>();
+        Map<Integer, Long> byOwner = new HashMap<>();
+        Map<Integer, Integer> owners = owners(whole);
+        int blocks =
+            Math.clamp(
+                TOTALS_BLOCKS / whole.databases().size(),
+                StorageAccount.ROUGH_BLOCKS,
+                StorageAccount.PRECISE_BLOCKS);
+        for (DatabaseDescriptor database : whole.databases()) {
+          ofDatabase(whole, database.id(), owners, blocks)
+              .forEach((owner, bytes) -> {
+                byDatabase.merge(database.id(), bytes, Long::sum);
+                byOwner.merge(owner, bytes, Long::sum);
+              });
+        }
+        totals = new StoredBytes(byDatabase, byOwner);
+        long now = clock.monotonicNanos();
+        totalsUntilNanos = now + Math.max(REUSE_NANOS_MIN, REUSE_FACTOR * (now - startNanos));
+      }
+      return totals;
+    }
+  }
+
+  /// Returns the ids of the recorded owners, by object id.
+  private static Map<Integer, Integer> owners(CatalogSnapshot whole) {
+    Map<Integer, Integer> owners = new HashMap<>();
+    whole.roles().forEach(role -> role.owns().forEach(object -> owners.put(object, role.id())));
+    return owners;
+  }
+
+  /// Returns the bytes in a database by owner. A database's tables are mostly on one shard, so this
+  /// mostly costs one request for each owner.
+  private Map<Integer, Long> ofDatabase(
+      CatalogSnapshot whole, int database, Map<Integer, Integer> owners, int blocks) {
+    Map<Integer, List<byte[]>> prefixes = new HashMap<>();
+    for (Descriptor object : ObjectCounts.objectsOf(whole, database)) {
+      int owner = owners.getOrDefault(object.id(), RoleDescriptor.FIRST.id());
+      for (StoredRange range : StoredRange.of(object)) {
+        prefixes.computeIfAbsent(owner, _ -> new ArrayList<>()).add(range.prefix());
+      }
+    }
+    Map<Integer, Long> byOwner = new HashMap<>();
+    prefixes.forEach((owner, own) ->
+        byOwner.put(
+            owner,
+            storage.isFinalized()
+                ? Arrays.stream(storage.liveBytesOf(own, blocks)).sum()
+                : storage.bytesOf(own)));
+    return byOwner;
   }
 }

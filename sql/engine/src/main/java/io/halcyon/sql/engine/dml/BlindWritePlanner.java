@@ -9,7 +9,6 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.engine.prepare.PreparedStatement;
 import io.halcyon.sql.engine.prepare.PreparedStatement.OfDml;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
@@ -19,6 +18,7 @@ import io.halcyon.sql.statement.StatementOptions;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.write.FixedWidth;
 import io.halcyon.sql.table.write.PrimaryKeyLookup;
 import io.halcyon.sql.table.write.UniqueCheck;
 import io.halcyon.sql.table.write.UpdatePushdown;
@@ -93,6 +93,12 @@ public final class BlindWritePlanner {
     }
     // No shard has the rows of a temporary table, and the writer of a cached one must lock it.
     if (table.temporary() || table.cached() || hasDependents(dml, layout, transaction.snapshot())) {
+      return WritePlan.READ_FIRST;
+    }
+    // A storage limit needs to know by how much the row grows.
+    if (dml instanceof BoundDml.Update update
+        && transaction.storages().isMetered(table)
+        && !FixedWidth.areAll(table, update.assignments().keySet())) {
       return WritePlan.READ_FIRST;
     }
     byte[] key = PrimaryKeyLookup.key(layout, dml.source(), context);
@@ -187,7 +193,7 @@ public final class BlindWritePlanner {
       transaction.storage().checkReads(snapshot.readTimestamp());
     }
     // No read has confirmed the catalog lease, so the key's index may have been dropped.
-    return violation == null || CatalogStore.version(snapshot) == transaction.snapshot().version()
+    return violation == null || transaction.catalog().isCurrentIn(snapshot)
         ? violation
         : SchemaConflicts.changedMeanwhile();
   }

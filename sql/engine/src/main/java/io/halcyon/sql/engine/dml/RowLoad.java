@@ -83,6 +83,7 @@ public final class RowLoad implements AutoCloseable {
   private @Nullable TableLoad inserts;
   private @Nullable IndexLoad indexes;
   private boolean hasWrittenRun;
+  private long chargedBytes;
 
   /// Whether the load may leave its colocation group.
   private boolean maySpread;
@@ -258,16 +259,23 @@ public final class RowLoad implements AutoCloseable {
     try {
       if (inserts != null) {
         write(pending.rows(), inserts);
-        spreadIfDue(inserts.bytes());
+        onLoaded(inserts.bytes());
       } else if (indexes != null) {
         write(pending.rows(), indexes);
-        spreadIfDue(indexes.bytes());
+        onLoaded(indexes.bytes());
       } else {
         write(pending.rows());
       }
     } catch (SqlError e) {
       throw pending.explain().apply(e);
     }
+  }
+
+  private void onLoaded(long loadedBytes) {
+    long added = loadedBytes - chargedBytes;
+    chargedBytes = loadedBytes;
+    transaction.storages().onGrowth(transaction.snapshot().table(table), added);
+    spreadIfDue(loadedBytes);
   }
 
   private void write(Batch rows) {
@@ -398,6 +406,7 @@ public final class RowLoad implements AutoCloseable {
               ? Lists.map(after.indexes(), IndexDescriptor::number)
               : List.of(index);
       var loaded = new IndexLoad.Indexes(layout, schema, numbers, Set.of());
+      chargedBytes = 0;
       indexes = new IndexLoad(storage, storage.load(), memory, loaded, context);
     }
   }

@@ -5,6 +5,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.catalog.store.JobRun;
 import io.halcyon.sql.catalog.store.StatisticsCache;
+import io.halcyon.sql.catalog.store.StorageCharge;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.engine.catalog.CatalogCache;
@@ -96,7 +97,13 @@ public final class Backfills {
             ? StorageIdAllocator.allocateShadows(
                 storage, backfill.after().location(), backfill.shadowIdCount())
             : from.drafts();
+    StorageCharge charge =
+        new StorageCharge(statistics.meter(), catalogs::cached, backfill::catalog, () -> true);
     KeyLoad load = storage.load(notAfter);
+    // A move adds nothing.
+    if (!backfill.copies() && charge.isLimited(backfill.after())) {
+      load = new MeteredLoad(load, bytes -> charge.add(backfill.after(), bytes));
+    }
     if (throttle.isLimited()) {
       load.expectShortRuns();
     }
@@ -131,6 +138,7 @@ public final class Backfills {
         shadowIds,
         shadow,
         throttle,
+        charge,
         from,
         checkCancelled);
   }

@@ -6,6 +6,7 @@ import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.JobRun;
+import io.halcyon.sql.catalog.store.StorageCharge;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
@@ -86,6 +87,10 @@ final class OnlineBackfill implements AutoCloseable {
   private final ShadowBuilder shadow;
   private final KeyWatch changedKeys;
   private final BackfillThrottle throttle;
+  private final StorageCharge charge;
+
+  /// Whether a transaction ends the charge, because it may commit the shadow data later.
+  private boolean attached;
 
   /// The first key that is still to be read; null when the whole table has been read.
   private byte @Nullable [] next;
@@ -122,6 +127,7 @@ final class OnlineBackfill implements AutoCloseable {
       List<Integer> shadowIds,
       ShadowBuilder shadow,
       BackfillThrottle throttle,
+      StorageCharge charge,
       JobRun.@Nullable Checkpoint from,
       Runnable checkCancelled) {
     this.storage = storage;
@@ -131,6 +137,7 @@ final class OnlineBackfill implements AutoCloseable {
     this.shadowIds = shadowIds;
     this.shadow = shadow;
     this.throttle = throttle;
+    this.charge = charge;
     this.checkCancelled = checkCancelled;
     this.reportDueNanos = clock.monotonicNanos() + PROGRESS_INTERVAL.toNanos();
     if (from == null) {
@@ -369,10 +376,13 @@ final class OnlineBackfill implements AutoCloseable {
   /// @param finalPlan the backfill plan that this run of the statement produced
   void finish(EngineTransaction transaction, BackfillPlan finalPlan) {
     runLastRound(transaction.storage().readTimestamp());
+    charge.require();
     TableDescriptor table = completedIn(transaction.storage(), finalPlan);
     transaction.edit().put(table);
     transaction.catalogChanged();
     attachTo(transaction);
+    attached = true;
+    transaction.onEnd(charge::closeAndMeasure);
     if (finalPlan.rewrite() != null) {
       transaction.tableModifier().recordBulkLoad(table, rows);
     }
@@ -397,6 +407,9 @@ final class OnlineBackfill implements AutoCloseable {
 
   @Override
   public void close() {
+    if (!attached) {
+      charge.close();
+    }
     changedKeys.close();
     shadow.close();
   }

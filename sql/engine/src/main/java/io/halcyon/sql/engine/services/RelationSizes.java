@@ -1,13 +1,12 @@
 package io.halcyon.sql.engine.services;
 
-import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.StoredRange;
 import io.halcyon.sql.context.StorageInspection.Measured;
-import io.halcyon.sql.encoding.OutOfLineValues;
 import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import io.halcyon.sql.storage.Storage;
@@ -61,8 +60,6 @@ record RelationSizes(Storage storage, CatalogSnapshot catalog) {
   }
 
   private static Stream<byte[]> prefixes(TableDescriptor table, IndexDescriptor index) {
-    int number = index.storage() == 0 ? table.storage() : index.storage();
-    byte[] own = new KeyEncoder().tablePrefix(number, index.number()).toBytes();
-    return index.primary() ? Stream.of(own, OutOfLineValues.all(table).start()) : Stream.of(own);
+    return StoredRange.of(table, index).stream().map(StoredRange::prefix);
   }
 }

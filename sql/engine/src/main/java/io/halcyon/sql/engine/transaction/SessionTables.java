@@ -3,11 +3,13 @@ package io.halcyon.sql.engine.transaction;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.StorageCharge;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.ddl.edit.DdlTransaction;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TableStorage;
 import io.halcyon.sql.storage.TransactionMode;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,9 +17,53 @@ import org.jspecify.annotations.Nullable;
 /// cache or at the shards. Owned by the session's thread.
 public final class SessionTables implements DdlTransaction.Storages {
   private final EngineTransaction transaction;
+  // Created lazily; a query needs none.
+  private @Nullable StorageCharge charge;
 
   SessionTables(EngineTransaction transaction) {
     this.transaction = transaction;
+  }
+
+  /// Returns the growth of stored data by this transaction.
+  StorageCharge charge() {
+    if (charge == null) {
+      TransactionCatalog catalog = transaction.catalog();
+      charge =
+          new StorageCharge(
+              transaction.statistics().meter(),
+              catalog::stored,
+              catalog::snapshot,
+              catalog.edit()::hasChanges);
+    }
+    return charge;
+  }
+
+  /// Runs the commit if the transaction's growth is within the limits, and returns its timestamp.
+  long commitWithinLimits(LongSupplier commit) {
+    if (charge == null) {
+      return commit.getAsLong();
+    }
+    charge.require();
+    long at = commit.getAsLong();
+    charge.onCommitted();
+    return at;
+  }
+
+  /// Called when the transaction has ended.
+  void close() {
+    if (charge != null) {
+      charge.close();
+    }
+  }
+
+  @Override
+  public boolean isMetered(TableDescriptor table) {
+    return charge().isLimited(table);
+  }
+
+  @Override
+  public void onGrowth(TableDescriptor table, long bytes) {
+    charge().add(table, bytes);
   }
 
   @Override

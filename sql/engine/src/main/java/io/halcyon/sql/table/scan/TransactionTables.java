@@ -47,6 +47,15 @@ public interface TransactionTables {
   /// Is told of each write that reads can see, with the storage id of its table.
   default void onWrite(int storage) {}
 
+  /// Returns whether a table counts against a limit on stored bytes.
+  default boolean isMetered(TableDescriptor table) {
+    return false;
+  }
+
+  /// Is told by how many bytes a write changes the size of such a table, and may throw an
+  /// `SqlError`.
+  default void onGrowth(TableDescriptor table, long bytes) {}
+
   /// Returns the number of rows that the current statement has modified.
   default long rowsModifiedByStatement() {
     return 0;

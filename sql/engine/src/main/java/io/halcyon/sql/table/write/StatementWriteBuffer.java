@@ -255,30 +255,51 @@ public final class StatementWriteBuffer {
   public final class TableWrites implements EntryWrites {
     private final TableDescriptor table;
     private final TableStorage stored;
+    private final boolean metered;
 
     private TableWrites(TableDescriptor table) {
       this.table = table;
       this.stored = storage.storageOf(table);
+      this.metered = storage.isMetered(table);
+    }
+
+    @Override
+    public boolean isMetered() {
+      return metered;
+    }
+
+    @Override
+    public void onFreed(long bytes) {
+      if (metered) {
+        storage.onGrowth(table, -bytes);
+      }
+    }
+
+    private void add(byte[] key, byte @Nullable [] value, boolean derived, boolean keepsKeys) {
+      if (metered) {
+        storage.onGrowth(table, value == null ? -key.length : key.length + value.length);
+      }
+      write(stored, key, new BufferedEntry(table.storage(), value, derived, keepsKeys));
     }
 
     @Override
     public void put(byte[] key, byte[] value) {
-      write(stored, key, new BufferedEntry(table.storage(), value, false, false));
+      add(key, value, false, false);
     }
 
     @Override
     public void putKeepingKeys(byte[] key, byte[] value) {
-      write(stored, key, new BufferedEntry(table.storage(), value, false, true));
+      add(key, value, false, true);
     }
 
     @Override
     public void delete(byte[] key) {
-      write(stored, key, new BufferedEntry(table.storage(), null, false, false));
+      add(key, null, false, false);
     }
 
     @Override
     public void writeDerived(byte[] key, byte @Nullable [] value) {
-      write(stored, key, new BufferedEntry(table.storage(), value, true, false));
+      add(key, value, true, false);
     }
 
     @Override

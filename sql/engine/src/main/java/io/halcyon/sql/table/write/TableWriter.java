@@ -9,6 +9,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.EntryWrites;
 import io.halcyon.sql.encoding.LossyKeys;
+import io.halcyon.sql.encoding.OutOfLineValues;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -252,7 +253,13 @@ public final class TableWriter {
       byte[] stored = primary ? stored(before, row) : null;
       byte[] value = index.value(after.row(row), stored, writes.rowVersion());
       boolean same = old != null && Arrays.equals(key, old.keys().get(row));
-      if (primary) {
+      if (stored != null) {
+        if (same
+            && writes.isMetered()
+            && !OutOfLineValues.hasOutOfLineValues(stored)
+            && FixedWidth.isAllThatDiffers(layout.table(), before, after, row)) {
+          writes.onFreed(Math.max(0, value.length - stored.length));
+        }
         index
             .outOfLine()
             .write(
@@ -265,6 +272,9 @@ public final class TableWriter {
         // Another row may compete for the same new key.
         writes.put(key, value);
       } else if (!same || !Arrays.equals(value, index.value(before.row(row), null))) {
+        if (same && writes.isMetered()) {
+          writes.onFreed(key.length + index.value(before.row(row), null).length);
+        }
         writes.writeDerived(key, value);
       }
     }
@@ -289,6 +299,9 @@ public final class TableWriter {
       index.layout().outOfLine().remove(key, stored(rows, row), writes);
     } else {
       writes.writeDerived(key, null);
+      if (writes.isMetered()) {
+        writes.onFreed(index.layout().value(rows.row(row), null).length);
+      }
     }
   }
 
