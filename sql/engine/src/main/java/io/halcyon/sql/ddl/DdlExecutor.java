@@ -10,6 +10,7 @@ import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.SubscriptionStatement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.auth.check.DdlPrivilegeChecker;
+import io.halcyon.sql.auth.check.LimitGuard;
 import io.halcyon.sql.auth.role.RoleChanges;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CompositeDescriptor;
@@ -128,6 +129,7 @@ public final class DdlExecutor {
         .requireUnaffected(before, editor.snapshot(), tag);
     editor.cascadeEffects().report();
     checkPrivilegesAndAssignOwners(statement, found);
+    LimitGuard.check(found, transaction.edit(), editor.session(), editor.storage());
     transaction.temporary().defined(transaction.edit().requireWithinSizeLimit());
     transaction.catalogChanged();
     List<DescriptorDiff> differences = DescriptorDiff.between(before, editor.snapshot());

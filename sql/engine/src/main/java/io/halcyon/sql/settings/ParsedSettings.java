@@ -1,5 +1,6 @@
 package io.halcyon.sql.settings;
 
+import io.halcyon.sql.auth.privilege.SetRole;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.context.DateStyle;
 import io.halcyon.sql.context.SecurityContext;
@@ -35,6 +36,17 @@ public record ParsedSettings(
         TransactionModes.ofSettings(settings),
         Long.parseLong(settings.get("statement_timeout")),
         Encoding.valueOf(settings.get("client_encoding")));
+  }
+
+  /// Returns the identities of a session with these values of `session_authorization` and `role`.
+  static SecurityContext identities(String login, String sessionUser, String role) {
+    String current = role.equals(SetRole.NONE) ? sessionUser : role;
+    boolean itself = current.equals(login) && sessionUser.equals(login);
+    return new SecurityContext(
+        current,
+        sessionUser,
+        itself ? SecurityContext.Reason.LOGIN : SecurityContext.Reason.ROLE,
+        login);
   }
 
   private static List<String> path(String text, SecurityContext securityContext) {

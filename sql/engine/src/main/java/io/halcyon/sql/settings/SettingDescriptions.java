@@ -61,6 +61,7 @@ public final class SettingDescriptions {
       case "session_authorization" -> "User of the session.";
       case "session_replication_role" -> "With replica, triggers and foreign keys do not fire.";
       case "statement_timeout" -> "Cancels a statement that runs this long.";
+      case "temp_file_limit" -> "Limits the size of temporary files.";
       case "timezone" -> "Time zone in which timestamps are read and shown.";
       case "transaction_deferrable" -> "Whether this transaction is DEFERRABLE.";
       case "transaction_isolation" -> "Isolation level of this transaction.";

@@ -3,6 +3,7 @@ package io.halcyon.sql.settings;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.auth.privilege.ReplicationRole;
 import io.halcyon.sql.catalog.KeyBlocks;
+import io.halcyon.sql.catalog.Limit;
 import io.halcyon.sql.catalog.Placement;
 import io.halcyon.sql.catalog.SearchConfigurationDescriptor;
 import io.halcyon.sql.catalog.SearchObjects;
@@ -194,6 +195,7 @@ public final class SettingValues {
     DEFAULTS.put("data_directory_mode", "0700");
     DEFAULTS.put("max_replication_slots", Integer.toString(ReplicationSlots.SLOTS_MAX));
     DEFAULTS.put("max_wal_senders", Integer.toString(ReplicationSlots.SLOTS_MAX));
+    DEFAULTS.put(Limit.TEMPORARY_BYTES.setting(), "-1");
     DEFAULTS.put("wal_level", "logical");
     DEFAULTS.put("wal_sender_timeout", "60000");
     DEFAULTS.putAll(VectorSettings.defaults());
@@ -211,6 +213,13 @@ public final class SettingValues {
     return READ_ONLY.contains(name.toLowerCase(Locale.ROOT));
   }
 
+  static void requireChangeable(String name) {
+    if (isFixed(name)) {
+      throw new SqlError(
+          SqlState.CANT_CHANGE_RUNTIME_PARAM, "parameter \"%s\" cannot be changed".formatted(name));
+    }
+  }
+
   static boolean acceptsOnlyDefault(String name) {
     return DEFAULT_ONLY.contains(name);
   }
@@ -218,7 +227,14 @@ public final class SettingValues {
   /// Returns whether setting this parameter raises a "no effect" notice. Parameters that `pg_dump`
   /// sets are exempt.
   public static boolean needsNotice(String name) {
-    return isIgnored(name) && !name.matches("(?i)synchronize_seqscans|escape_string_warning");
+    return isStoredLimit(name)
+        || (isIgnored(name) && !name.matches("(?i)synchronize_seqscans|escape_string_warning"));
+  }
+
+  /// Returns whether a name is that of a limit which no session can set for itself.
+  private static boolean isStoredLimit(String name) {
+    Limit limit = Limit.named(name);
+    return limit != null && limit != Limit.TEMPORARY_BYTES;
   }
 
   /// Returns whether a setting is accepted and has no effect.
@@ -454,6 +470,11 @@ public final class SettingValues {
 
   /// Returns the notice for a setting that {@link #isIgnored}.
   public static SqlError noEffect(String name) {
+    if (isStoredLimit(name)) {
+      return new SqlError(
+              SqlState.SUCCESSFUL_COMPLETION, "parameter \"%s\" has no effect here".formatted(name))
+          .withHint("A superuser sets it with ALTER DATABASE or ALTER ROLE.");
+    }
     if (SystemSettingRules.isOfRouter(name)) {
       return new SqlError(
               SqlState.SUCCESSFUL_COMPLETION,

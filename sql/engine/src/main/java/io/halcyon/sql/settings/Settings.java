@@ -2,6 +2,8 @@ package io.halcyon.sql.settings;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.auth.privilege.SetRole;
+import io.halcyon.sql.catalog.Limit;
+import io.halcyon.sql.catalog.TenantLimits;
 import io.halcyon.sql.context.Client;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionSettings;
@@ -64,6 +66,7 @@ public final class Settings {
   private boolean modified;
   private final SettingMemory memory = new SettingMemory(this::bytes);
 
+  private Supplier<TenantLimits> limits = () -> TenantLimits.NONE;
   private SystemSettings system = SystemSettings.NONE;
   private SystemSettings.Values applied = SystemSettings.Values.NONE;
   // The settings that override ALTER SYSTEM: connection parameters, and those assigned by SET
@@ -112,6 +115,11 @@ public final class Settings {
   /// Derives `is_superuser` from a test of the session's role. Called before the first statement.
   public void superuserIf(Predicate<SecurityContext> test) {
     superuser = test;
+  }
+
+  /// Shows the tenant's limits under their names. Called before the first statement.
+  public void limits(Supplier<TenantLimits> current) {
+    limits = current;
   }
 
   public SystemSettings system() {
@@ -167,8 +175,12 @@ public final class Settings {
   /// Defines `max_connections`, the router's limit for the session's protocol. Called before the
   /// first statement.
   public void connectionsMax(int count) {
-    initial.put(MAX_CONNECTIONS, Integer.toString(count));
-    values.put(MAX_CONNECTIONS, Integer.toString(count));
+    define(MAX_CONNECTIONS, Integer.toString(count));
+  }
+
+  private void define(String name, String value) {
+    initial.put(name, value);
+    values.put(name, value);
     found.clear();
   }
 
@@ -176,11 +188,8 @@ public final class Settings {
   /// before the first statement.
   public void locale(@Nullable Collation collation) {
     if (collation != null && collation.provider() == Collation.Provider.LIBC) {
-      for (String name : List.of("lc_collate", "lc_ctype")) {
-        initial.put(name, collation.locale());
-        values.put(name, collation.locale());
-        found.clear();
-      }
+      define("lc_collate", collation.locale());
+      define("lc_ctype", collation.locale());
     }
   }
 
@@ -220,6 +229,9 @@ public final class Settings {
     if (name.equalsIgnoreCase(IS_SUPERUSER)) {
       // As in PostgreSQL, a SECURITY DEFINER function sees the status of its caller's session.
       return superuser.test(ofSession()) ? "on" : "off";
+    }
+    if (Limit.named(name) instanceof Limit limit) {
+      return LimitSettings.shown(limit, limits.get(), values.get(name));
     }
     if (SystemSettingRules.isOfRouter(name) && !applied.ofRouter().isEmpty()) {
       return applied.ofRouter().get(name.toLowerCase(Locale.ROOT));
@@ -277,15 +289,7 @@ public final class Settings {
 
   /// Returns the identities that apply outside of functions.
   private SecurityContext ofSession() {
-    String role = get(SetRole.SETTING);
-    String sessionUser = get(SetRole.AUTHORIZATION);
-    String current = role.equals(SetRole.NONE) ? sessionUser : role;
-    boolean itself = current.equals(user) && sessionUser.equals(user);
-    return new SecurityContext(
-        current,
-        sessionUser,
-        itself ? SecurityContext.Reason.LOGIN : SecurityContext.Reason.ROLE,
-        user);
+    return ParsedSettings.identities(user, get(SetRole.AUTHORIZATION), get(SetRole.SETTING));
   }
 
   /// Runs `work` in the given security context, regardless of the session's role.
@@ -384,15 +388,8 @@ public final class Settings {
       }
       throw unknown(name);
     }
-    requireChangeable(name);
+    SettingValues.requireChangeable(name);
     put(name, SettingValues.checked(name.toLowerCase(Locale.ROOT), text, get(name)));
-  }
-
-  private static void requireChangeable(String name) {
-    if (SettingValues.isFixed(name)) {
-      throw new SqlError(
-          SqlState.CANT_CHANGE_RUNTIME_PARAM, "parameter \"%s\" cannot be changed".formatted(name));
-    }
   }
 
   /// Sets a setting until the transaction ends.
@@ -447,7 +444,7 @@ public final class Settings {
 
   /// Resets a setting to the session's initial value.
   public void reset(String name) {
-    requireChangeable(name);
+    SettingValues.requireChangeable(name);
     put(name, initial(name));
     markAssigned(name, false);
   }
@@ -460,12 +457,14 @@ public final class Settings {
     return valueIn(initial, name);
   }
 
-  /// Executes `RESET ALL`. As in PostgreSQL, the role is not reset.
+  /// Executes `RESET ALL`. It keeps the role, as in PostgreSQL, and what the user may not set.
   public void resetAll() {
-    assigned = Set.of();
-    beforeLocal.keySet().removeIf(name -> !SetRole.isIdentity(name));
-    mutableValues()
-        .replaceAll((name, now) -> SetRole.isIdentity(name) ? now : valueIn(initial, name));
+    boolean all = superuser.test(securityContext());
+    Predicate<String> kept =
+        name -> SetRole.isIdentity(name) || (!all && AuditSettings.isName(name));
+    assigned = Set.copyOf(assigned.stream().filter(kept).toList());
+    beforeLocal.keySet().removeIf(kept.negate());
+    mutableValues().replaceAll((name, now) -> kept.test(name) ? now : valueIn(initial, name));
   }
 
   /// Restores all initial values, including the role, and undefines the custom settings that were

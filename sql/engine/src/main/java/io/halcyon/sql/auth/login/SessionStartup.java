@@ -4,6 +4,7 @@ import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.Limit;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.error.SqlError;
@@ -98,6 +99,10 @@ public record SessionStartup(
         (name, value) -> SettingPrivileges.require(name, value, () -> superuser));
     Map<String, String> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     all.putAll(stored);
+    if (!superuser) {
+      // As an initial value, a limit would still apply after it has been raised.
+      all.keySet().removeIf(name -> Limit.named(name) != null);
+    }
     all.putAll(requested);
     return all;
   }

@@ -10,11 +10,10 @@ import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.store.CatalogTransaction;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.settings.StoredSettings;
 import java.util.Map;
 
 /// Executes `ALTER ROLE … SET` and `ALTER DATABASE … SET`, which set the defaults of later
-/// sessions.
+/// sessions, and limits.
 record SettingChanges(CatalogTransaction transaction, SessionContext session) {
   /// @return the command tag
   String run(RoleStatement.AlterSettings alter) {
@@ -34,7 +33,10 @@ record SettingChanges(CatalogTransaction transaction, SessionContext session) {
           SqlState.INSUFFICIENT_PRIVILEGE, "must be superuser to alter settings globally");
     }
     Map<String, String> before = database == null ? role.settings() : database.settingsOf(role);
-    Map<String, String> after = StoredSettings.changed(before, alter.setting(), session);
+    boolean holdsLimits =
+        spec == null ? database != null : database == null && role.id() != RoleDescriptor.FIRST.id();
+    Map<String, String> after =
+        new LimitChanges(catalog, session, holdsLimits).apply(before, alter.setting());
     if (!after.equals(before)) {
       transaction
           .edit()

@@ -13,6 +13,7 @@ import io.halcyon.sql.engine.transaction.TransactionFactory;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.monitor.DatabaseCounters;
 import io.halcyon.sql.settings.SettingValues;
+import io.halcyon.sql.statement.SessionLimits;
 import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.sql.storage.TransactionOptions.Scope;
@@ -34,6 +35,7 @@ final class CurrentTransaction {
   private final @Nullable DatabaseCounters counters;
   private final AtomicBoolean cancelled;
   private final ContendedTables contended;
+  private final SessionLimits limits;
   private final Attempts attempts = new Attempts();
   // Outside a transaction, those of the previous one. They apply to the statements of a function
   // that is called while a statement is bound.
@@ -60,6 +62,11 @@ final class CurrentTransaction {
     this.counters = counters;
     this.cancelled = cancelled;
     this.contended = new ContendedTables(clock);
+    this.limits = new SessionLimits(transactions::newestCatalog);
+  }
+
+  SessionLimits limits() {
+    return limits;
   }
 
   TransactionOptions options() {
@@ -222,6 +229,7 @@ final class CurrentTransaction {
     attempt = next;
     inputOrder.follow(
         options.mode().isolation() == TransactionMode.Isolation.READ_COMMITTED ? null : next);
+    limits.onTransactionBegun();
     if (isCancelled()) {
       next.storage().cancel();
     }
