@@ -6,6 +6,7 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.Grant;
+import io.halcyon.sql.catalog.ObjectCounts;
 import io.halcyon.sql.catalog.RecordedReferences;
 import io.halcyon.sql.catalog.References;
 import io.halcyon.sql.catalog.RoleDescriptor;
@@ -53,6 +54,7 @@ final class CatalogWriter {
       Collection<Integer> ids,
       AffectedTables affected,
       IntPredicate locked) {
+    ObjectCounts.requireWithinLimits(before, after);
     Map<Integer, DescriptorDiff> changes = new TreeMap<>();
     ids.forEach(id -> changes.put(id, new DescriptorDiff(before.find(id), after.find(id))));
     affected

@@ -181,6 +181,7 @@ public final class EngineTransaction implements DdlTransaction {
     tableModifier().changes().savepoint(name);
     temporary.rows().savepoint(name);
     storage.savepoint(name);
+    storages.charge().savepoint(name);
     edit().savepoint(name);
     tableLocks.savepoint(name);
     ddlLocks().serializer().savepoint(name);
@@ -190,6 +191,7 @@ public final class EngineTransaction implements DdlTransaction {
   public void rollbackTo(String name) {
     edit().requireSavepoint(name);
     storage.rollbackTo(name);
+    storages.charge().rollbackTo(name);
     temporary.rows().rollbackTo(name);
     edit().rollbackTo(name);
     tableModifier().changes().rollbackTo(name);
@@ -207,6 +209,7 @@ public final class EngineTransaction implements DdlTransaction {
   public void release(String name) {
     edit().requireSavepoint(name);
     storage.release(name);
+    storages.charge().release(name);
     temporary.rows().release(name);
     edit().release(name);
     tableModifier().changes().release(name);
@@ -349,7 +352,7 @@ public final class EngineTransaction implements DdlTransaction {
   ///
   /// @param notAfter the highest allowed commit timestamp
   public long commit(long notAfter) {
-    long at = commitStored(notAfter);
+    long at = storages.commitWithinLimits(() -> commitStored(notAfter));
     temporary.rows().commit();
     return at;
   }
@@ -383,6 +386,7 @@ public final class EngineTransaction implements DdlTransaction {
   /// Ends the transaction, rolling it back unless it has committed.
   public void end() {
     ended = true;
+    storages.close();
     if (shadowStorage != null) {
       shadowStorage.close();
     }
