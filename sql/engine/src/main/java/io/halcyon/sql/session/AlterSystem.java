@@ -2,7 +2,6 @@ package io.halcyon.sql.session;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.SessionStatement;
-import io.halcyon.sql.auth.check.Audit;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.settings.SettingText;
 import io.halcyon.sql.settings.Settings;
@@ -23,11 +22,8 @@ final class AlterSystem {
           SqlState.ACTIVE_SQL_TRANSACTION, "ALTER SYSTEM cannot run inside a transaction block");
     }
 
-    String user = settings.parsed().securityContext().describe();
-    String did = statement.values().isEmpty() ? "ALTER SYSTEM RESET" : "ALTER SYSTEM SET";
     String name = statement.name() == null ? null : statement.name().toLowerCase(Locale.ROOT);
     String value = null;
-    try {
       if (!executor.lookUp(context -> context.services().privileges().superuser())) {
         throw new SqlError(
             SqlState.INSUFFICIENT_PRIVILEGE, "must be a superuser to run ALTER SYSTEM");
@@ -38,11 +34,6 @@ final class AlterSystem {
         value = SystemSettingRules.checked(name, SettingText.of(name, statement.values()));
       }
       settings.system().alter(name, value);
-    } catch (SqlError e) {
-      Audit.alteredSystem(user, did, name, value, e.sqlState());
-      throw e;
-    }
-    Audit.alteredSystem(user, did, name, value, SqlState.SUCCESSFUL_COMPLETION);
     settings.refresh();
   }
 }

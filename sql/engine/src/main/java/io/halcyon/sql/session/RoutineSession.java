@@ -65,6 +65,7 @@ public final class RoutineSession implements RoutineHost {
     this.identity = identity;
     this.sessions = sessions;
     this.inputs = inputs;
+    engine.audit().attach(identity.auditHook(), settings, callStack::running);
     this.random = new SessionRandom(inputs);
     this.notices = new Notices(settings);
     this.transaction =
@@ -198,6 +199,10 @@ public final class RoutineSession implements RoutineHost {
 
   @Override
   public void runUtility(SessionStatement statement, @Nullable Client client) {
+    engine.audit().runUtility(statement, () -> dispatch(statement, client));
+  }
+
+  private void dispatch(SessionStatement statement, @Nullable Client client) {
     switch (statement) {
       case SessionStatement.Set set -> transactional.set(set, client, true);
       case SessionStatement.Reset(_, String name) -> transactional.reset(name);

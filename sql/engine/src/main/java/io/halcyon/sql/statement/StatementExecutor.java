@@ -1,5 +1,6 @@
 package io.halcyon.sql.statement;
 
+import io.halcyon.sql.auth.audit.SessionAudit;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Statement;
@@ -86,6 +87,8 @@ public interface StatementExecutor {
   /// Returns the engine's services as the last statement left them. They outlive its transaction,
   /// for example to write the names in values of type `regclass`.
   SessionServices lastStatementServices();
+
+  SessionAudit audit();
 
   /// Prepares a statement for given parameter values.
   ///

@@ -13,6 +13,11 @@ public interface PartialServices extends SessionServices {
   }
 
   @Override
+  default StatementAudit audit() {
+    return StatementAudit.NONE;
+  }
+
+  @Override
   default NoticeSink notices() {
     return NoticeSink.NONE;
   }

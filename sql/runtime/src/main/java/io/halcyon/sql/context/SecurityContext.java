@@ -26,9 +26,4 @@ public record SecurityContext(String user, String sessionUser, Reason reason, St
         ? new SecurityContext(context.user(), context.user(), Reason.LOGIN)
         : securityContext;
   }
-
-  /// Returns a description for logs.
-  public String describe() {
-    return user.equals(login) ? user : login + " as " + user;
-  }
 }

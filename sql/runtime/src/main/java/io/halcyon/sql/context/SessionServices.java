@@ -52,6 +52,8 @@ public interface SessionServices {
 
   FunctionCalls functions();
 
+  StatementAudit audit();
+
   /// Returns the source of the values that a replay of the statement must receive again.
   RecordedInputs inputs();
 

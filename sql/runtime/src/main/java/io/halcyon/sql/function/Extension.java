@@ -40,7 +40,9 @@ public enum Extension {
   EARTHDISTANCE(
       "earthdistance", "1.1", "calculate great-circle distances on the surface of the Earth"),
   /// Must be created, because it has tables: see `sql.catalog.CronObjects`.
-  PG_CRON("pg_cron", "1.6", "Job scheduler for PostgreSQL");
+  PG_CRON("pg_cron", "1.6", "Job scheduler for PostgreSQL"),
+  /// Has no objects. Its settings apply whether or not it is created.
+  PGAUDIT("pgaudit", "1.7", "audit records of reads and writes");
 
   /// The OIDs of extension types, functions and operators lie between those of PostgreSQL's own
   /// objects and those of user-defined objects.

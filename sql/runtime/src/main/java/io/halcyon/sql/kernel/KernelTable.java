@@ -49,7 +49,7 @@ public final class KernelTable {
 
   /// Defines a function of any number of arguments. It receives NULLs unless it is strict.
   void any(String name, RowFunction function) {
-    require(functions.put(name, function) == null, name);
+    require(functions.put(name, AdministrativeFunctions.audited(name, function)) == null, name);
   }
 
   /// Defines a function that depends on the types of its arguments.
@@ -59,7 +59,8 @@ public final class KernelTable {
 
   /// Defines a set-returning function.
   void rows(String name, RowFunction.Rows function) {
-    typedRows(name, _ -> function);
+    RowFunction.Rows audited = AdministrativeFunctions.auditedRows(name, function);
+    typedRows(name, _ -> audited);
   }
 
   /// Defines a set-returning function that depends on its result type.

@@ -1,5 +1,6 @@
 package io.halcyon.sql.kernel;
 
+import io.halcyon.sql.context.SessionServices;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.context.SessionContext;
@@ -166,7 +167,12 @@ final class SessionFunctions {
           if (!(a[0] instanceof String name)) {
             throw new SqlError(SqlState.NULL_VALUE_NOT_ALLOWED, "SET requires parameter name");
           }
-          return session.services().settings().set(name, (String) a[1], Boolean.TRUE.equals(a[2]));
+          String value = (String) a[1];
+          boolean local = Boolean.TRUE.equals(a[2]);
+          SessionServices services = session.services();
+          return services
+              .audit()
+              .set(name, value, local, () -> services.settings().set(name, value, local));
         });
     table.any(
         "format_type",

@@ -214,7 +214,7 @@ final class ObjectPrinter {
     }
     if (option.value() != null) {
       out.raw(" = ");
-      options.value(option.value());
+      options.valueOf(option.name(), option.value());
     }
   }
 

@@ -1,5 +1,6 @@
 package io.halcyon.sql.printer;
 
+import org.jspecify.annotations.Nullable;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.lexer.Keyword;
@@ -37,7 +38,7 @@ final class OptionPrinter {
     out.name(option.name());
     if (option.value() != null) {
       out.raw(" = ");
-      value(option.value());
+      valueOf(option.name(), option.value());
     }
   }
 
@@ -50,7 +51,7 @@ final class OptionPrinter {
     word(option.name());
     if (option.value() != null) {
       out.raw(" ");
-      value(option.value());
+      valueOf(option.name(), option.value());
     }
   }
 
@@ -60,8 +61,26 @@ final class OptionPrinter {
       out.raw(" ").raw(option.name().toUpperCase(Locale.ROOT));
       if (option.value() != null) {
         out.raw(" ");
-        value(option.value());
+        valueOf(option.name(), option.value());
       }
+    }
+  }
+
+  /// Prints the value of a named option.
+  void valueOf(String name, Option.Value value) {
+    valueOr(out.spelling().insteadOfOption(name, value), value);
+  }
+
+  /// Prints the values of a setting.
+  void valuesOf(String name, List<Option.Value> values) {
+    out.list(values, value -> valueOr(out.spelling().insteadOfSetting(name, value), value));
+  }
+
+  private void valueOr(@Nullable String other, Option.Value value) {
+    if (other == null) {
+      value(value);
+    } else {
+      out.raw(other);
     }
   }
 

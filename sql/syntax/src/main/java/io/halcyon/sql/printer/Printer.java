@@ -1,5 +1,6 @@
 package io.halcyon.sql.printer;
 
+import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.MaintenanceStatement;
@@ -52,6 +53,13 @@ public final class Printer {
   public static String print(Expression expression, Spelling spelling) {
     SqlText out = new SqlText(spelling);
     new Printer(out).queries.expressions().print(expression);
+    return out.toString();
+  }
+
+  /// Returns the name of an object as a statement gives it, without its kind.
+  public static String print(ObjectRef object, Spelling spelling) {
+    SqlText out = new SqlText(spelling);
+    new Printer(out).objects().reference(object);
     return out.toString();
   }
 

@@ -1,5 +1,6 @@
 package io.halcyon.sql.printer;
 
+import java.util.Objects;
 import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.SessionStatement;
@@ -45,7 +46,7 @@ final class SessionPrinter {
         out.raw(alter.values().isEmpty() ? "ALTER SYSTEM RESET " : "ALTER SYSTEM SET ");
         settingOrAll(alter.name());
         out.when(!alter.values().isEmpty(), " TO ");
-        options.values(alter.values());
+        options.valuesOf(Objects.requireNonNullElse(alter.name(), ""), alter.values());
       }
       case SessionStatement.Show show -> {
         out.raw("SHOW ");
@@ -118,7 +119,7 @@ final class SessionPrinter {
       setting(set.name());
       out.raw(" TO ").when(set.values().isEmpty(), "DEFAULT");
     }
-    options.values(set.values());
+    options.valuesOf(set.name(), set.values());
   }
 
   private void fetch(SessionStatement.Fetch fetch) {

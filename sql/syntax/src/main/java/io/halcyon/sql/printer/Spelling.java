@@ -1,5 +1,6 @@
 package io.halcyon.sql.printer;
 
+import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.OperatorName;
@@ -22,6 +23,21 @@ public interface Spelling {
   /// Returns replacement SQL for an expression, or null to print it unchanged. The replacement must
   /// bind at least as tightly.
   default @Nullable String insteadOf(Expression expression) {
+    return null;
+  }
+
+  /// Returns replacement SQL for any quoted string, or null to print it.
+  default @Nullable String insteadOfString(String value) {
+    return null;
+  }
+
+  /// Returns replacement SQL for the value of a named option, or null to print it.
+  default @Nullable String insteadOfOption(String name, Option.Value value) {
+    return null;
+  }
+
+  /// Returns replacement SQL for a value of `SET` or `ALTER SYSTEM`, or null to print it.
+  default @Nullable String insteadOfSetting(String name, Option.Value value) {
     return null;
   }
 

@@ -123,7 +123,8 @@ final class SqlText {
   }
 
   SqlText string(String value) {
-    text.append(QuotedLiteral.of(value));
+    String other = spelling.insteadOfString(value);
+    text.append(other == null ? QuotedLiteral.of(value) : other);
     return this;
   }
 

@@ -63,6 +63,8 @@ public final class DmlPrivilegeChecker implements Catalog {
   private final List<PartValue<IndirectAccess>> indirect = new ArrayList<>();
   private final List<PartValue<UsedColumns>> ownColumns = new ArrayList<>();
   private final List<PartValue<UsedColumns>> indirectColumns = new ArrayList<>();
+  private final List<PartValue<RelationAccess>> accesses = new ArrayList<>();
+  private final List<UsedColumns> accessedColumns = new ArrayList<>();
   private final Set<TableUse> uses = new LinkedHashSet<>();
   private final Set<Integer> tables = new TreeSet<>();
   private final List<PartValue<Integer>> lockedTables = new ArrayList<>();
@@ -125,6 +127,15 @@ public final class DmlPrivilegeChecker implements Catalog {
     return List.copyOf(uses);
   }
 
+  /// Returns what the checked statement reads and writes, also through views and policies.
+  public List<RelationAccess> accesses() {
+    return willExecute ? parts.reachable(accesses) : List.of();
+  }
+
+  private void recordAccess(Privilege privilege, RelationDescriptor relation) {
+    accesses.add(parts.attach(new RelationAccess(privilege, relation, accessedColumns)));
+  }
+
   /// Requires a privilege on at least one column. The columns actually used are checked last.
   private void require(Privilege privilege, RelationDescriptor relation) {
     audited(
@@ -166,12 +177,12 @@ public final class DmlPrivilegeChecker implements Catalog {
 
   private void requireColumns() {
     CatalogSnapshot snapshot = catalog.snapshot();
-    parts
-        .reachable(ownColumns)
-        .forEach(used ->
-            audited(
-                used.privilege, used.relation, () -> used.requireOf(privilegeChecker, snapshot)));
+    for (UsedColumns used : parts.reachable(ownColumns)) {
+      accessedColumns.add(used);
+      audited(used.privilege, used.relation, () -> used.requireOf(privilegeChecker, snapshot));
+    }
     for (UsedColumns used : parts.reachable(indirectColumns)) {
+      accessedColumns.add(used);
       // DML that names no column needs no SELECT through a view. But a user who may read only some
       // columns must not probe the others through the WHERE clause of their own view.
       if (used.user.hasAnyColumnPrivilege(used.privilege, (int) used.relation.id())) {
@@ -202,6 +213,7 @@ public final class DmlPrivilegeChecker implements Catalog {
     }
     if (found != null) {
       read.add(parts.attach(found));
+      recordAccess(Privilege.SELECT, found);
     }
     return found;
   }
@@ -248,6 +260,7 @@ public final class DmlPrivilegeChecker implements Catalog {
       PrivilegeChecker reader, @Nullable RelationDescriptor found) {
     if (found != null) {
       indirect.add(parts.attach(new IndirectAccess(reader, Privilege.SELECT, (int) found.id())));
+      recordAccess(Privilege.SELECT, found);
     }
     return recordTable(found);
   }
@@ -411,6 +424,8 @@ public final class DmlPrivilegeChecker implements Catalog {
   private void require(Privilege privilege, Target target) {
     List<Target.View> views = target.views();
     require(privilege, views.isEmpty() ? target.relation() : views.getFirst().relation());
+    views.forEach(view -> recordAccess(privilege, view.relation()));
+    recordAccess(privilege, target.relation());
     for (int i = 0; i < views.size(); i++) {
       RelationDescriptor next =
           i + 1 < views.size() ? views.get(i + 1).relation() : target.relation();

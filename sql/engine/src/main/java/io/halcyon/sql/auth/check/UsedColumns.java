@@ -40,10 +40,21 @@ final class UsedColumns implements ColumnUse {
   ///   columns
   void requireOf(PrivilegeChecker role, CatalogSnapshot catalog) {
     int id = (int) relation.id();
-    if (role.hasPrivilege(privilege, id) || !(catalog.find(id) instanceof Relation stored)) {
+    if (role.hasPrivilege(privilege, id)) {
       return;
     }
+    Set<Integer> numbers = numbers(catalog);
+    if (!numbers.isEmpty()) {
+      role.requireColumns(privilege, id, numbers);
+    }
+  }
+
+  /// Returns the `attnum`s of the columns; none for a system table.
+  Set<Integer> numbers(CatalogSnapshot catalog) {
     Set<Integer> numbers = new HashSet<>();
+    if (!(catalog.find((int) relation.id()) instanceof Relation stored)) {
+      return numbers;
+    }
     places.stream()
         .forEach(place ->
             numbers.add(
@@ -56,8 +67,6 @@ final class UsedColumns implements ColumnUse {
     if (system) {
       numbers.add(AclEntry.WHOLE);
     }
-    if (!numbers.isEmpty()) {
-      role.requireColumns(privilege, id, numbers);
-    }
+    return numbers;
   }
 }

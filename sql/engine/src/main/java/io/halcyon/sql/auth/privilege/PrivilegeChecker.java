@@ -129,6 +129,11 @@ public final class PrivilegeChecker {
     return found;
   }
 
+  /// Returns a role and those whose privileges it inherits, including `PUBLIC`.
+  public static List<RoleDescriptor> inheritedBy(CatalogSnapshot catalog, RoleDescriptor role) {
+    return closure(catalog, role, true);
+  }
+
   public boolean isSuperuser() {
     return superuser && (present == null || present.user().isSuperuser());
   }

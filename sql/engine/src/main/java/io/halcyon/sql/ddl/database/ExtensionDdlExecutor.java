@@ -47,6 +47,9 @@ public record ExtensionDdlExecutor(CatalogEditor editor) {
             .withHint("Version %s is built in.".formatted(extension.version()));
       }
     }
+    if (extension == Extension.PGAUDIT) {
+      requireAuditing();
+    }
     SchemaDescriptor into = place == null ? firstOnPath() : editor.snapshot().schema(place);
     if (extension == Extension.PG_CRON) {
       CronExtension.record(editor);
@@ -67,6 +70,16 @@ public record ExtensionDdlExecutor(CatalogEditor editor) {
       notice(extension, "skipping");
     }
     return "CREATE EXTENSION";
+  }
+
+  /// A router of the previous release ignores the extension's settings.
+  private void requireAuditing() {
+    if (!PrivilegeChecker.of(editor.snapshot(), editor.session()).isSuperuser()) {
+      throw new SqlError(
+              SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to create extension \"pgaudit\"")
+          .withHint("Must be superuser to create this extension.");
+    }
+    editor.storage().requireFinalized("extension \"pgaudit\"");
   }
 
   private @Nullable SchemaDescriptor firstOnPath() {

@@ -4,7 +4,6 @@ import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TableStatement;
-import io.halcyon.sql.auth.check.Audit;
 import io.halcyon.sql.auth.check.DdlPrivilegeChecker;
 import io.halcyon.sql.auth.check.DmlPrivilegeChecker;
 import io.halcyon.sql.bind.QueryBinder;
@@ -16,7 +15,6 @@ import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.Materialized;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.dependency.NamedTexts;
 import io.halcyon.sql.ddl.dependency.SessionLifetimes;
@@ -106,7 +104,7 @@ public final class Materializer {
         ReferenceRecorder.complete(transaction.snapshot()));
     transaction.catalogChanged();
     texts.printUnlessFinalized();
-    Audit.changed(SecurityContext.of(session).describe(), tag, before, transaction.snapshot());
+    session.services().audit().onCatalogChange(before, transaction.snapshot());
     if (!create.withData()) {
       return Outcome.of(tag);
     }
@@ -232,7 +230,7 @@ public final class Materializer {
     DdlPrivilegeChecker.checkAndAssignOwners(session, refresh, before, transaction.edit());
     transaction.catalogChanged();
     String tag = "REFRESH MATERIALIZED VIEW";
-    Audit.changed(SecurityContext.of(session).describe(), tag, before, transaction.snapshot());
+    session.services().audit().onCatalogChange(before, transaction.snapshot());
     if (refresh.withData()) {
       fill(table, source, context);
     }

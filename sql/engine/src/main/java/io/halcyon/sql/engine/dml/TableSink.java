@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.dml;
 
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.auth.check.DmlPrivilegeChecker;
@@ -103,18 +104,19 @@ public final class TableSink implements RowSink {
           SqlState.WRONG_OBJECT_TYPE,
           "cannot copy to materialized view \"%s\"".formatted(table.name()));
     }
+    List<Integer> copied =
+        table.columns().stream()
+            .filter(each -> columns.isEmpty() ? each.copied() : columns.contains(each.name()))
+            .map(ColumnDescriptor::id)
+            .toList();
     new DmlPrivilegeChecker(view, session)
-        .checkCopyInto(
-            table.relation(transaction.snapshot().schemaName(table.schema())),
-            table.columns().stream()
-                .filter(each -> columns.isEmpty() ? each.copied() : columns.contains(each.name()))
-                .map(ColumnDescriptor::id)
-                .toList());
+        .checkCopyInto(table.relation(transaction.snapshot().schemaName(table.schema())), copied);
     if (transaction.mode().readOnly()) {
       throw new SqlError(
           SqlState.READ_ONLY_SQL_TRANSACTION,
           "cannot execute COPY FROM in a read-only transaction");
     }
+    session.services().audit().onWrite(transaction.snapshot(), table, Privilege.INSERT, copied);
     return openUnchecked(transaction, table, columns, session);
   }
 

@@ -82,6 +82,7 @@ public record DatabaseFlagUpdate(Expression name, List<Option> options) {
         new PreparedStatement.OfDdl(update),
         List.of(),
         List.of(),
+        List.of(),
         List.of());
   }
 

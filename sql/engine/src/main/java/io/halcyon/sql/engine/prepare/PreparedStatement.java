@@ -1,5 +1,7 @@
 package io.halcyon.sql.engine.prepare;
 
+import io.halcyon.sql.catalog.CronObjects;
+import io.halcyon.sql.auth.check.RelationAccess;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.DataStatement;
@@ -42,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param declared the declared types of the first parameters
 /// @param uses the accesses that need privileges
+/// @param accesses what it reads and writes, for the audit trail
 /// @param tables the ids of the tables that the statement may access
 /// @param written the subset whose rows it may modify or lock
 /// @param plans the plans cached by earlier executions
@@ -55,6 +58,7 @@ public record PreparedStatement(
     boolean returnsRows,
     BoundForm bound,
     List<TableUse> uses,
+    List<RelationAccess> accesses,
     List<Integer> tables,
     List<Integer> written,
     PlanCache plans) {
@@ -62,6 +66,7 @@ public record PreparedStatement(
   private static final StatementProperty QUERIES_NOTHING = new StatementProperty();
   private static final StatementProperty QUERY_CALLS_WRITERS = new StatementProperty();
   private static final StatementProperty WRITES_IN_STEPS = new StatementProperty();
+  private static final StatementProperty WRITES_SCHEDULES = new StatementProperty();
   private static final StatementProperty LOCKS_ROWS = new StatementProperty();
   private static final StatementProperty CALLS_WRITERS = new StatementProperty();
   private static final StatementProperty HIDES_TABLES = new StatementProperty();
@@ -78,6 +83,7 @@ public record PreparedStatement(
       boolean returnsRows,
       BoundForm bound,
       List<TableUse> uses,
+      List<RelationAccess> accesses,
       List<Integer> tables,
       List<Integer> written) {
     this(
@@ -90,6 +96,7 @@ public record PreparedStatement(
         returnsRows,
         bound,
         uses,
+        accesses,
         tables,
         written,
         new PlanCache(source(bound)));
@@ -177,6 +184,7 @@ public record PreparedStatement(
         bound,
         List.of(),
         List.of(),
+        List.of(),
         List.of());
   }
 
@@ -195,6 +203,7 @@ public record PreparedStatement(
             returnsRows,
             new OfExplain(other, options),
             uses,
+            accesses,
             tables,
             written,
             other.plans)
@@ -212,6 +221,7 @@ public record PreparedStatement(
         returnsRows,
         other,
         uses,
+        accesses,
         tables,
         written);
   }
@@ -437,6 +447,20 @@ public record PreparedStatement(
   /// Returns whether the statement fails instead of waiting for a metadata lock.
   public boolean nowait() {
     return statement instanceof DataStatement.Lock lock && lock.nowait();
+  }
+
+  /// Returns whether the statement is a query or DML, and neither a `CALL` nor an `EXPLAIN`.
+  public boolean isQueryOrDml() {
+    return bound instanceof OfDml || (bound instanceof OfQuery && statement instanceof Query);
+  }
+
+  /// Returns whether the statement modifies `cron.job`.
+  public boolean writesSchedules() {
+    return !written.isEmpty()
+        && !catalog.routines().isEmpty()
+        && has(
+            WRITES_SCHEDULES,
+            () -> CronObjects.of(catalog) instanceof CronObjects cron && targets(cron.idOf("job")));
   }
 
   public boolean isDdl() {

@@ -52,6 +52,10 @@ public final class StatementPreparer {
   private final DmlPrivilegeChecker dmlChecker;
   private final Function<RelationDescriptor, Target> targets;
   private boolean explaining;
+  private boolean analyzing;
+
+  // The checker that has bound the query which runs.
+  private DmlPrivilegeChecker reader;
 
   /// @param declared the parameter types that the client declared
   public StatementPreparer(
@@ -60,6 +64,7 @@ public final class StatementPreparer {
     this.context = context;
     this.transaction = transaction;
     this.dmlChecker = new DmlPrivilegeChecker(transaction.view(context), context);
+    this.reader = dmlChecker;
     this.targets = dmlChecker.targets(relation -> DmlTargets.of(relation, transaction));
   }
 
@@ -180,6 +185,7 @@ public final class StatementPreparer {
   private PreparedStatement explain(MaintenanceStatement.Explain explain) {
     ExplainOptions options = ExplainOptions.of(explain);
     explaining = true;
+    analyzing = options.analyze();
     PreparedStatement explained = prepare(explain.statement());
     return prepared(
         explain,
@@ -232,6 +238,7 @@ public final class StatementPreparer {
         false,
         new PreparedStatement.OfLock(mode, closed),
         dmlChecker.uses(),
+        List.of(),
         shared,
         mode == TableLockMode.WRITE ? shared : List.of());
   }
@@ -284,6 +291,7 @@ public final class StatementPreparer {
     DmlPrivilegeChecker inside =
         new DmlPrivilegeChecker(transaction.view(context).inside(view), context)
             .forRefreshOf(view.id());
+    reader = inside;
     boolean runs = refresh.withData() || explaining;
     QueryBinder.Bound bound =
         QueryBinder.prepare(
@@ -318,6 +326,7 @@ public final class StatementPreparer {
         returnsRows,
         meaning,
         dmlChecker.uses(),
+        explaining && !analyzing ? List.of() : reader.accesses(),
         dmlChecker.tables(),
         dmlChecker.written());
   }

@@ -4,14 +4,12 @@ import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableStatement;
-import io.halcyon.sql.auth.check.Audit;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.RoleSwitch;
-import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionRandom;
 import io.halcyon.sql.ddl.DdlExecutor;
@@ -202,8 +200,6 @@ public record SchemaChangeRunner(
       }
       finishBackfill(backfill, session);
     }
-    Audit.changed(
-        SecurityContext.of(session).describe(), changed.tag(), before, transaction.snapshot());
   }
 
   /// A table whose new storage is being filled would seem to lack rows, and a row that is written

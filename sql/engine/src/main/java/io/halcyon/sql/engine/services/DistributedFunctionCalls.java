@@ -39,6 +39,20 @@ record DistributedFunctionCalls(AttachedStatement statement, DistributedSessionS
     if (triggerContext == null) {
       statement.privileges().require(Privilege.EXECUTE, function);
     }
+    return services
+        .audit()
+        .call(
+            routine.descriptor(),
+            arguments,
+            transaction.snapshot(),
+            () -> call(transaction, routine, arguments, triggerContext));
+  }
+
+  private @Nullable Object call(
+      EngineTransaction transaction,
+      Routine routine,
+      @Nullable Object[] arguments,
+      @Nullable TriggerContext triggerContext) {
     // The function's statements must not restart the transaction.
     statement.onSnapshot().run();
     return transaction
@@ -82,7 +96,8 @@ record DistributedFunctionCalls(AttachedStatement statement, DistributedSessionS
       return null;
     }
     Routine routine = transaction.snapshot().routines().of(function).taking(types);
-    if (routine.reach() == Reach.WRITES) {
+    // A batch would be recorded as one call, and again row by row if it fails.
+    if (routine.reach() == Reach.WRITES || services.audit().isRequested()) {
       return null;
     }
     statement.privileges().require(Privilege.EXECUTE, function);

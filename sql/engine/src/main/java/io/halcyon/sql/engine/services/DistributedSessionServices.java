@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.services;
 
+import io.halcyon.sql.auth.audit.SessionAudit;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -57,6 +58,7 @@ import org.jspecify.annotations.Nullable;
 /// thread.
 public final class DistributedSessionServices implements SessionServices, WaitingSession {
   private final AttachedStatement statement;
+  private final SessionAudit audit = new SessionAudit();
   private final PhysicalClock physicalClock;
   private final BooleanSupplier cancelled;
   private final Supplier<MemoryBudget> budgets;
@@ -183,6 +185,11 @@ public final class DistributedSessionServices implements SessionServices, Waitin
   /// Releases the ended transaction, but keeps its catalog for the rows that are yet to be sent.
   public void onTransactionEnd() {
     statement.onTransactionEnd();
+  }
+
+  @Override
+  public SessionAudit audit() {
+    return audit;
   }
 
   public void requireNotCancelled() {

@@ -73,6 +73,7 @@ record DdlRunner(
     CatalogSnapshot before = applied.before();
     DdlExecutor.DdlResult changed = applied.result();
     CronExtension.requireIntact(before, transaction.snapshot());
+    context.services().audit().onCatalogChange(before, transaction.snapshot());
     // A function that the statement has just called may have added statements to the transaction.
     boolean autocommit = current.options().isAutocommit() && !current.isFenced();
     TablespaceMove move = TablespaceMove.of(statement, before, transaction.snapshot(), changed);

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.session;
 
+import io.halcyon.sql.auth.audit.SessionAudit;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.bound.BoundDml;
@@ -128,12 +129,22 @@ public final class DistributedEngineSession implements EngineSession {
     return retries;
   }
 
+  @Override
+  public SessionAudit audit() {
+    return services.audit();
+  }
+
   public StatementScope scope() {
     return scope;
   }
 
   @Override
   public Prepared prepare(Statement statement, List<SqlType> declared, SessionContext context) {
+    return audit().within(statement, () -> bindToDescribe(statement, declared, context));
+  }
+
+  private Prepared bindToDescribe(
+      Statement statement, List<SqlType> declared, SessionContext context) {
     CachedStatement prepared =
         new CachedStatement(
             binding.withCatalog(
@@ -291,6 +302,10 @@ public final class DistributedEngineSession implements EngineSession {
   @Override
   public List<Rows> executeEach(
       Prepared prepared, List<@Nullable Object[]> parameters, SessionContext context) {
+    if (audit().isRequested()) {
+      // A batch that fails runs again one by one, and would be recorded twice.
+      return List.of();
+    }
     CachedStatement cached = (CachedStatement) prepared;
     BoundDml dml = BatchedUpdates.changeOf(cached.latest());
     if (dml != null) {
@@ -311,11 +326,18 @@ public final class DistributedEngineSession implements EngineSession {
   }
 
   private Rows execute(Request request) {
+    return audit().within(request.statement().latest().statement(), () -> start(request));
+  }
+
+  private Rows start(Request request) {
     SessionContext context = request.context();
     return scope.call(() -> {
       boolean nested = admit(context, request.executions());
       PreparedStatement given = request.statement().latest();
       EngineTransaction transaction = chooseAttempt(request, given);
+      if (!given.isQueryOrDml()) {
+        audit().begin(transaction.view(context), given.isDdl());
+      }
       beginStatement(given, transaction, context);
       lockBeforeBinding(given, transaction, context, nested);
       PreparedStatement bound = binding.bindToExecute(request.statement(), transaction, context);
@@ -324,7 +346,13 @@ public final class DistributedEngineSession implements EngineSession {
             .statementStack()
             .requireUnaltered(bound.tables(), bound.written(), bound.catalog());
       }
-      return open(request, bound, transaction, new StatementOptions(current.options(), nested));
+      try {
+        return open(request, bound, transaction, new StatementOptions(current.options(), nested));
+      } finally {
+        if (current.attempt() == null) {
+          audit().onJob();
+        }
+      }
     });
   }
 
@@ -411,7 +439,14 @@ public final class DistributedEngineSession implements EngineSession {
     SessionContext context = scope.withServices(request.context(), transaction);
     statement.requireParameters(request.parameters());
     boolean blind = blindWrites.admits(statement, options);
-    audit(request, statement);
+    countAccesses(request, statement);
+    if (statement.writesSchedules()) {
+      audit().onWriteOfSchedules(transaction.view(context));
+    }
+    if (audit().isRequested()) {
+      boolean ofClient = request.kind() != Request.Kind.IN_ROUTINE && statement.isQueryOrDml();
+      audit().onAccesses(statement.catalog(), statement.accesses(), statement.returnsRows(), ofClient);
+    }
     boolean usesTables = !statement.isTableless();
     if (usesTables) {
       transaction.markUsed();
@@ -430,7 +465,7 @@ public final class DistributedEngineSession implements EngineSession {
         () -> dispatcher.run(execution, all, request.parameters(), budget, request.context()));
   }
 
-  private static void audit(Request request, PreparedStatement statement) {
+  private static void countAccesses(Request request, PreparedStatement statement) {
     AuditAndQuotaHook hook = request.context().services().identity().auditHook();
     for (int i = 0; i < request.executions(); i++) {
       statement.uses().forEach(use -> hook.onAccess(use.privilege().name(), use.relation(), true));

@@ -86,7 +86,7 @@ record DistributedTransactionControl(
   private void commitWithoutAttempt() {
     openStatements.beforeCommit();
     notifications().beforeCommit(null, current.options().mode().readOnly());
-    notifications().afterCommit(0);
+    notifications().afterCommit(services.audit().commit(() -> 0));
     openStatements.afterCommit();
   }
 
@@ -111,7 +111,8 @@ record DistributedTransactionControl(
   private long commitUnderAdvisoryLocks(EngineTransaction transaction) {
     long deadline = services.locks().commitDeadline();
     try {
-      return transaction.commit(Math.min(deadline, current.commitDeadline()));
+      long notAfter = Math.min(deadline, current.commitDeadline());
+      return services.audit().commit(() -> transaction.commit(notAfter));
     } catch (HalcyonException e) {
       services.locks().onCommitFailed(deadline, e.failure());
       throw e;
@@ -128,6 +129,7 @@ record DistributedTransactionControl(
     try {
       current.attempts().end(leaveAttempt());
     } finally {
+      services.audit().onTransactionEnd();
       services.sequenceState().onTransactionEnd();
       services.sequenceState().order().onTransactionEnd();
       services.locks().transactionEnded();
@@ -137,6 +139,7 @@ record DistributedTransactionControl(
   @Override
   public boolean restart(Restart restart) {
     return scope.call(() -> {
+      services.audit().onRestart();
       services.sequenceState().onRestart();
       services.sequenceState().order().onRestart(restart.hasSentResults());
       current.contended().onRestart(restart);
@@ -164,6 +167,7 @@ record DistributedTransactionControl(
       notifications().savepoint(name);
       openStatements.savepoint(name);
       services.locks().savepoint(name);
+      services.audit().savepoint(name);
     });
   }
 
@@ -174,6 +178,7 @@ record DistributedTransactionControl(
       notifications().rollbackTo(name);
       openStatements.rollbackTo(name);
       services.locks().rollbackTo(name);
+      services.audit().rollbackTo(name);
     });
   }
 
@@ -184,6 +189,7 @@ record DistributedTransactionControl(
       notifications().release(name);
       openStatements.release(name);
       services.locks().release(name);
+      services.audit().release(name);
     });
   }
 

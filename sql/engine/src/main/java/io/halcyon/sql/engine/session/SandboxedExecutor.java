@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.session;
 
+import io.halcyon.sql.auth.audit.SessionAudit;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.ast.Query;
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 /// nothing but their text, and rejects all other statements. It therefore has no transaction and
 /// nothing to roll back. Owned by one thread.
 final class SandboxedExecutor implements StatementExecutor {
+  private final SessionAudit audit = new SessionAudit();
   /// The errors of binding that may be due to the sandbox's role and search path.
   private static final Set<String> OF_SANDBOX =
       Set.of(
@@ -120,6 +122,7 @@ final class SandboxedExecutor implements StatementExecutor {
             bound.query().columns(),
             true,
             new PreparedStatement.OfQuery(bound.query(), List.of()),
+            List.of(),
             List.of(),
             List.of(),
             List.of()));
@@ -203,6 +206,11 @@ final class SandboxedExecutor implements StatementExecutor {
   @Override
   public MemoryBudget memory() {
     return memory.get();
+  }
+
+  @Override
+  public SessionAudit audit() {
+    return audit;
   }
 
   @Override

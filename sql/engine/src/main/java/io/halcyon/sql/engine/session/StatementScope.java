@@ -44,6 +44,7 @@ public final class StatementScope {
     } catch (HalcyonException e) {
       throw failures.onStorageFailure(e);
     } catch (SqlError e) {
+      services.audit().onError(e);
       throw failures.onError(e);
     }
   }

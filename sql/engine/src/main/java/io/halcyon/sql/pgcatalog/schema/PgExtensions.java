@@ -17,6 +17,9 @@ import java.util.List;
 /// `pg_extension` and `pg_available_extensions`: those in use, and all that are built in.
 /// Stateless.
 final class PgExtensions {
+  private static final List<String> UNTRUSTED =
+      List.of(Extension.PG_CRON.sqlName(), Extension.PGAUDIT.sqlName());
+
   private PgExtensions() {}
 
   static List<SystemTable> tables() {
@@ -70,7 +73,7 @@ final class PgExtensions {
               .set("version", each.get("default_version"))
               .set("installed", each.get("installed_version") != null)
               .set("superuser", true)
-              .set("trusted", !each.text("name").equals(Extension.PG_CRON.sqlName()))
+              .set("trusted", !UNTRUSTED.contains(each.text("name")))
               .set("relocatable", false)
               .set(
                   "schema",

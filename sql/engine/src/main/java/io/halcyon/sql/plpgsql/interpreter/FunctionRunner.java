@@ -1,5 +1,6 @@
 package io.halcyon.sql.plpgsql.interpreter;
 
+import io.halcyon.sql.settings.AuditSettings;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Statement;
@@ -141,6 +142,9 @@ public final class FunctionRunner {
                     .session()
                     .lookUp(context -> context.services().privileges().superuser()));
           }
+          if (Lists.any(own.keySet(), AuditSettings::isName)) {
+            requireSuperuser(environment, routine);
+          }
           return settings.<@Nullable Object>runWithSettings(
               own, () -> runBody(environment, routine, arguments, triggerContext));
         };
@@ -154,6 +158,16 @@ public final class FunctionRunner {
     Supplier<@Nullable Object> asOwner = () -> settings.<@Nullable Object>runAs(owner, body);
     return environment.<@Nullable Object>atomically(
         () -> environment.session().callStack().<@Nullable Object>calledBy(caller, asOwner));
+  }
+
+  /// The owner may have replaced the body since a superuser set the function's audit settings.
+  private static void requireSuperuser(PlpgsqlEnvironment environment, Routine routine) {
+    if (!environment.session().lookUp(context -> context.services().privileges().superuser())) {
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "permission denied to set the pgaudit parameters of function %s"
+              .formatted(routine.descriptor().name()));
+    }
   }
 
   private static @Nullable Object runBody(

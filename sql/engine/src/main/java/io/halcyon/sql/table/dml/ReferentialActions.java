@@ -201,8 +201,14 @@ final class ReferentialActions {
     boolean deletes = action == ActionKind.CASCADE && replacement == null;
     // The action needs the privileges of the child table's owner, who may have made the table
     // append-only.
-    PrivilegeChecker.ofOwner(tableModifier.catalog(), child.id())
-        .require(deletes ? Privilege.DELETE : Privilege.UPDATE, child.id());
+    Privilege privilege = deletes ? Privilege.DELETE : Privilege.UPDATE;
+    PrivilegeChecker.ofOwner(tableModifier.catalog(), child.id()).require(privilege, child.id());
+    tableModifier
+        .context()
+        .session()
+        .services()
+        .audit()
+        .onWrite(tableModifier.catalog(), child, privilege, deletes ? List.of() : chosen);
     boolean triggered = !tableModifier.catalog().partitions().withTriggers(child).isEmpty();
     if (triggered) {
       // A trigger may skip the change of a row.
