@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.services;
 
+import io.halcyon.sql.catalog.Limit;
 import io.halcyon.sql.auth.audit.SessionAudit;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
@@ -101,7 +102,13 @@ public final class DistributedSessionServices implements SessionServices, Waitin
     this.statement = new AttachedStatement(cancelled);
     this.physicalClock = physicalClock;
     this.cancelled = cancelled;
-    this.budgets = () -> memory.statement(cancelled);
+    this.budgets =
+        memory.session(
+            cancelled,
+            () ->
+                Limit.TEMPORARY_BYTES.parse(
+                    Objects.requireNonNullElse(
+                        statement.session().settings().find("temp_file_limit"), "-1")));
     this.sandboxes = sandboxes;
     this.sequenceState =
         new SessionSequences(
