@@ -56,6 +56,8 @@ public final class ObjectSamples {
             Stream.of(Extension.values())
                 // A copy changes its tables, and PostgreSQL lacks it. ScheduledSqlIT covers it.
                 .filter(each -> each != Extension.PG_CRON)
+                // PostgreSQL lacks it too, and it has no objects.
+                .filter(each -> each != Extension.PGAUDIT)
                 .map(each ->
                     "CREATE EXTENSION IF NOT EXISTS \"%s\" CASCADE".formatted(each.sqlName()))
                 .collect(Collectors.joining(";\n"))),

@@ -1,5 +1,6 @@
 package io.halcyon.sql.auth.audit;
 
+import io.halcyon.sql.ast.Option;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.DataStatement;
@@ -81,10 +82,10 @@ record Commands(Settings settings, @Nullable CatalogView view) {
 
   private Command of(SessionStatement statement) {
     return switch (statement) {
-      case SessionStatement.Set set -> ofSetting("SET", set.name(), set.values().isEmpty());
-      case SessionStatement.SetFromCurrent set -> ofSetting("SET", set.name(), false);
+      case SessionStatement.Set set -> ofSetting("SET", set.name(), set.values());
+      case SessionStatement.SetFromCurrent set -> ofSetting("SET", set.name(), List.of());
       case SessionStatement.Reset(_, String name) when name != null ->
-          ofSetting("RESET", name, true);
+          ofSetting("RESET", name, List.of());
       case SessionStatement.Reset _ ->
           hasChangedAuditing()
               ? transactional(AuditClass.SETTING, "RESET", "ALL")
@@ -118,10 +119,10 @@ record Commands(Settings settings, @Nullable CatalogView view) {
   }
 
   /// Connection pools reset the role after every use, so a reset without effect is like any other.
-  private Command ofSetting(String tag, String name, boolean reset) {
-    if (SetRole.isIdentity(name) && (!reset || hasChangedRole())) {
+  private Command ofSetting(String tag, String name, List<Option.Value> values) {
+    if (SetRole.isIdentity(name) && (!values.isEmpty() || hasChangedRole())) {
       String what = name.equalsIgnoreCase(SetRole.SETTING) ? " ROLE" : " SESSION AUTHORIZATION";
-      return transactional(AuditClass.ROLE, tag + what, name);
+      return transactional(AuditClass.ROLE, tag + what, AuditText.ofSetting(name, values));
     }
     return AuditSettings.isName(name)
         ? transactional(AuditClass.SETTING, tag, name)

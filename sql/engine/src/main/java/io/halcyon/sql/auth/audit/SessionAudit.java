@@ -237,13 +237,19 @@ public final class SessionAudit implements StatementAudit {
     if (error.isRaised() && outcome.kind() == AuditOutcome.Kind.UNKNOWN) {
       // A function may raise any SQLSTATE.
       outcome = new AuditOutcome(AuditOutcome.Kind.FAILED, error.sqlState());
-    } else if (!started.transactional && error.sqlState().equals(SqlState.ADMIN_SHUTDOWN)) {
-      // Another router continues the job.
+    } else if (!started.transactional && mayHaveActed(failed, error)) {
       outcome = new AuditOutcome(AuditOutcome.Kind.UNKNOWN, error.sqlState());
     } else if (isRefusal(error) && !error.isRaised()) {
       started.late.put("reason", error.message());
     }
     started.attempt.end(outcome, started.late);
+  }
+
+  /// Another router continues a job after a shutdown. A function may be cancelled while it waits
+  /// for what it has done.
+  private static boolean mayHaveActed(Frame failed, SqlError error) {
+    return error.sqlState().equals(SqlState.ADMIN_SHUTDOWN)
+        || (failed.statement == null && error.sqlState().equals(SqlState.QUERY_CANCELED));
   }
 
   private static boolean isRefusal(SqlError error) {
