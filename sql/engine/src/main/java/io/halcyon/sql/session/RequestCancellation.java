@@ -1,5 +1,9 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.failure.SqlState;
+import io.halcyon.sql.catalog.Limit;
+import io.halcyon.sql.catalog.Limits;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.statement.EngineSession;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +25,11 @@ final class RequestCancellation {
   private boolean inProgress;
   private long request;
   private boolean expired;
+  private @Nullable Limits exceeded;
+
+  // These two are owned by the session's thread.
+  private Timeouts.@Nullable Watch limitTimer;
+  private long limitMillis = Limit.NONE;
 
   RequestCancellation(EngineSession engine, Timeouts timeouts) {
     this.engine = engine;
@@ -61,8 +70,8 @@ final class RequestCancellation {
     }
   }
 
-  /// Cancels the current request unless the result is closed in time. Does nothing inside another
-  /// watch. Called by the session's thread.
+  /// Cancels the current request unless the result is closed in time, and within the tenant's
+  /// longest statement. Does nothing inside another watch. Called by the session's thread.
   ///
   /// @param millis 0 for no timeout
   Timeouts.Watch startTimeout(long millis) {
@@ -70,19 +79,57 @@ final class RequestCancellation {
       return () -> {};
     }
     long targetRequest = request; // written by this thread alone
-    Timeouts.Watch timer = timeouts.watch(millis, () -> onTimeout(targetRequest));
+    Timeouts.Watch timer = timeouts.watch(millis, () -> onTimeout(targetRequest, null));
     watching = true;
+    followLimit();
     return () -> {
       watching = false;
       timer.close();
+      stopLimitTimer();
     };
   }
 
-  private synchronized void onTimeout(long targetRequest) {
-    if (targetRequest == request) {
+  /// Times the current statement by the tenant's limit, anew if that has changed. Called by the
+  /// session's thread.
+  void followLimit() {
+    if (!watching) {
+      return;
+    }
+    Limits limits = engine.limits().current().tighter(Limit.STATEMENT_MILLIS);
+    long millis = limits.get(Limit.STATEMENT_MILLIS);
+    if (millis != limitMillis) {
+      stopLimitTimer();
+      if (millis != Limit.NONE) {
+        long targetRequest = request;
+        limitTimer = timeouts.watch(millis, () -> onTimeout(targetRequest, limits));
+        limitMillis = millis;
+      }
+    }
+  }
+
+  private void stopLimitTimer() {
+    if (limitTimer != null) {
+      limitTimer.close();
+      limitTimer = null;
+      limitMillis = Limit.NONE;
+    }
+  }
+
+  /// @param limits null for `statement_timeout`
+  private synchronized void onTimeout(long targetRequest, @Nullable Limits limits) {
+    if (targetRequest == request && !expired) {
       expired = true;
+      exceeded = limits;
       cancel();
     }
+  }
+
+  /// Returns the error for a request that {@link #hasTimedOut}.
+  synchronized SqlError timeoutError() {
+    return new SqlError(
+        SqlState.QUERY_CANCELED,
+        "canceling statement due to "
+            + (exceeded == null ? "statement timeout" : exceeded.describe(Limit.STATEMENT_MILLIS)));
   }
 
   /// Returns whether the last request timed out.

@@ -68,12 +68,15 @@ public final class SqlSession implements AutoCloseable {
       LongSupplier nowMicros,
       Timeouts timeouts,
       Sessions sessions,
-      PreparedMemory memory) {
+      PreparedMemory shared) {
+    PreparedMemory memory = shared.of(identity.tenant());
     this.engine = engine;
     this.settings = settings;
     this.identity = identity;
     this.timeouts = timeouts;
     this.cancellation = new RequestCancellation(engine, timeouts);
+    engine.limits().follow(identity.tenant(), cancellation::followLimit);
+    settings.limits(engine.limits()::current);
     ReplayLog<TransactionReplay.Step> log =
         new ReplayLog<>(TransactionReplay.BYTES_MAX, memory.replayPool());
     this.inputs = new RecordedInputs(log);
@@ -163,8 +166,8 @@ public final class SqlSession implements AutoCloseable {
     cancellation.setCancelCallback(callback);
   }
 
-  /// Enforces `statement_timeout` until the result is closed. Does nothing inside a statement that
-  /// is already timed.
+  /// Enforces `statement_timeout` and the tenant's longest statement until the result is closed.
+  /// Does nothing inside a statement that is already timed.
   public Timeouts.Watch startStatementTimeout() {
     return cancellation.startTimeout(parsed().statementTimeoutMillis());
   }
@@ -181,7 +184,7 @@ public final class SqlSession implements AutoCloseable {
   /// reported as such.
   public SqlError withTimeoutReason(SqlError error) {
     return error.sqlState().equals(SqlState.QUERY_CANCELED) && cancellation.hasTimedOut()
-        ? new SqlError(SqlState.QUERY_CANCELED, "canceling statement due to statement timeout")
+        ? cancellation.timeoutError()
         : error;
   }
 

@@ -19,6 +19,8 @@ public interface EngineSession extends StatementExecutor, AutoCloseable {
 
   RetryControl retries();
 
+  SessionLimits limits();
+
   /// Binds a prepared statement again if the catalog has changed, without running it.
   ///
   /// @throws io.halcyon.sql.error.SqlError if it can no longer be bound

@@ -39,6 +39,7 @@ import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.RetryControl;
 import io.halcyon.sql.statement.RowSink;
 import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.statement.SessionLimits;
 import io.halcyon.sql.statement.StatementOptions;
 import io.halcyon.sql.statement.TransactionControl;
 import io.halcyon.sql.statement.TypedValue;
@@ -544,6 +545,11 @@ public final class DistributedEngineSession implements EngineSession {
         TemporaryTables.dropAll(transaction);
       });
     }
+  }
+
+  @Override
+  public SessionLimits limits() {
+    return current.limits();
   }
 
   @Override
