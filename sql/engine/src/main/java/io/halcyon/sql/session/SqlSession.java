@@ -256,6 +256,7 @@ public final class SqlSession implements AutoCloseable {
   /// Handles a failed statement: rolls back an implicit transaction, or marks an explicit one as
   /// failed.
   public void onStatementFailed() {
+    engine.audit().onErrorReported();
     if (state() == SessionState.EXPLICIT && !transaction.endsWithError()) {
       replay.run(TransactionReplay.Kind.CONTROL, null, 0, transaction::onStatementFailed);
     } else {
@@ -297,7 +298,11 @@ public final class SqlSession implements AutoCloseable {
       long bytes,
       boolean alone,
       Client client,
-      Consumer<Client> action) {
+      Consumer<Client> work) {
+    Consumer<Client> action =
+        UtilityStatements.isUtility(statement)
+            ? to -> engine.audit().runUtility(statement, () -> work.accept(to))
+            : work;
     try (var _ = startStatementTimeout()) {
       // A COPY exchanges data with the client while it runs, so only a replay can repeat it.
       boolean recorded =
