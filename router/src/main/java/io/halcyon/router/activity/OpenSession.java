@@ -38,7 +38,7 @@ public final class OpenSession implements AutoCloseable {
   /// PostgreSQL's `track_activity_query_size`.
   private static final int STATEMENT_CHARS_MAX = 1_024;
 
-  private static final int NAME_CHARS_MAX = 63;
+  static final int NAME_CHARS_MAX = 63;
 
   /// How long the client of a terminated session has to read the termination error.
   private static final long GRACE_MILLIS = 2_000;
@@ -93,7 +93,7 @@ public final class OpenSession implements AutoCloseable {
   private SessionState state = SessionState.IDLE;
 
   @GuardedBy("this")
-  private String application = "";
+  private QueryTags tags = QueryTags.NONE;
 
   @GuardedBy("this")
   private String statement = "";
@@ -187,9 +187,12 @@ public final class OpenSession implements AutoCloseable {
   }
 
   /// Marks a statement as running until the result is closed.
-  public synchronized RunningStatement begin(String sql) {
-    RunningStatement begun = registry.statements.begin(identity, sql);
-    running = begun;
+  private synchronized RunningStatement begin(String sql, QueryTags sent) {
+    // Drivers put no comment on COMMIT, which is where a transaction's writes are sent.
+    if (!sent.isAbsent() || session.state() == SessionState.IDLE) {
+      tags = sent;
+    }
+    RunningStatement begun = markRunning(sql);
     memory.reservation().markProgress();
     // The text is retained while the session is idle, and may be megabytes long.
     statement = truncate(sql, STATEMENT_CHARS_MAX);
@@ -206,7 +209,7 @@ public final class OpenSession implements AutoCloseable {
     if (session.state() == SessionState.IDLE) {
       return session.prepare(parsed, declared);
     }
-    try (RunningStatement preparing = begin(sql)) {
+    try (RunningStatement preparing = begin(sql, QueryTags.of(sql))) {
       preparing.markPrepareOnly();
       return session.prepare(parsed, declared);
     }
@@ -216,13 +219,14 @@ public final class OpenSession implements AutoCloseable {
   ///
   /// @param traceparent the parent sent separately from the SQL text; may be empty
   public <E extends Exception> void run(String sql, String traceparent, Work<E> work) throws E {
-    try (var _ = begin(sql)) {
-      traced(sql, traceparent, work);
+    QueryTags sent = QueryTags.of(sql);
+    try (RunningStatement begun = begin(sql, sent)) {
+      traced(begun, traces.begin(sent, traceparent, session.state() != SessionState.IDLE), work);
     }
   }
 
-  private <E extends Exception> void traced(String sql, String traceparent, Work<E> work) throws E {
-    TraceSpan span = traces.begin(sql, traceparent, session.state() != SessionState.IDLE);
+  private <E extends Exception> void traced(RunningStatement begun, TraceSpan span, Work<E> work)
+      throws E {
     if (!span.sampled()) {
       work.run();
       return;
@@ -235,21 +239,23 @@ public final class OpenSession implements AutoCloseable {
       throw e;
     } finally {
       CurrentSpan.set(TraceSpan.NONE);
-      span.end();
+      traces.end(span, begun.report());
     }
   }
 
   /// Commits the implicit transaction, timed as a separate statement.
   public void endImplicit() {
-    try (var _ = commit()) {
-      traced("COMMIT", "", () -> session.statistics().commit(session::commitImplicit));
+    try (RunningStatement begun = markRunning("COMMIT")) {
+      TraceSpan span = traces.begin(QueryTags.NONE, "", session.state() != SessionState.IDLE);
+      traced(begun, span, () -> session.statistics().commit(session::commitImplicit));
     }
   }
 
-  /// Marks the implicit commit as running until the result is closed. The session still shows the
-  /// text of its last statement.
-  private synchronized RunningStatement commit() {
-    RunningStatement begun = registry.statements.begin(identity, "COMMIT");
+  /// Marks work as running until the result is closed, without changing the text that the session
+  /// shows.
+  private synchronized RunningStatement markRunning(String sql) {
+    RunningStatement begun =
+        registry.statements.begin(identity, sql, tags, session.statistics().stopwatch());
     running = begun;
     return begun;
   }
@@ -268,7 +274,7 @@ public final class OpenSession implements AutoCloseable {
       memory.release();
     }
     state = session.state();
-    application = session.settings().get("application_name");
+    identity.connection().setApplication(session.settings().get("application_name"));
     changedMillis = registry.clock.millis();
     if (state == SessionState.IDLE) {
       transactionMillis = 0;
@@ -294,9 +300,11 @@ public final class OpenSession implements AutoCloseable {
             .addAllChangesWriting(tables.writing(TableUses.Kind.CHANGES))
             .addAllAwaitsChangeWriting(tables.writing(TableUses.Kind.AWAITS_CHANGE));
     String sql;
+    QueryTags shown;
     synchronized (this) {
       sql = statement;
-      info.setApplication(truncate(application, NAME_CHARS_MAX))
+      shown = tags;
+      info.setApplication(truncate(identity.connection().application(), NAME_CHARS_MAX))
           .setState(running == null ? idleState(state) : "active")
           .setWaitsFor(running == null ? "client" : waitsFor(running.phase()))
           .setTransactionMillis(transactionMillis)
@@ -310,7 +318,7 @@ public final class OpenSession implements AutoCloseable {
     if (info.getAwaitsUseCount() + info.getAwaitsChangeCount() > 0) {
       info.setWaitsFor("table");
     }
-    return info.setStatement(Redaction.of(sql)).build();
+    return info.setStatement(Redaction.of(sql)).putAllTags(shown.read()).build();
   }
 
   private static String idleState(SessionState state) {

@@ -5,6 +5,7 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.rpc.trace.CurrentSpan;
 import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.sql.context.ClusterLocks;
+import io.halcyon.sql.monitor.TenantUsage.Stopwatch;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.statement.StackDepth;
 import io.halcyon.sql.storage.WaitTimer;
@@ -12,6 +13,7 @@ import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,8 @@ public final class RunningStatement implements AutoCloseable {
   private final PhysicalClock clock;
   private final Identity identity;
   private final String sql;
+  private final QueryTags tags;
+  private final @Nullable Stopwatch stopwatch;
   private final long beganNanos;
 
   @GuardedBy("this")
@@ -59,13 +63,24 @@ public final class RunningStatement implements AutoCloseable {
   /// @param sinceMillis its start, in milliseconds since 1970; 0 if only the transaction knows it
   record Wait(LockKind kind, long sinceMillis, ClusterLocks.@Nullable AdvisoryWait advisory) {}
 
-  RunningStatement(StatementLog log, PhysicalClock clock, Identity identity, String sql) {
+  RunningStatement(
+      StatementLog log,
+      PhysicalClock clock,
+      Identity identity,
+      String sql,
+      QueryTags tags,
+      @Nullable Stopwatch stopwatch) {
     this.log = log;
     this.clock = clock;
     this.identity = identity;
     this.sql = sql;
+    this.tags = tags;
+    this.stopwatch = stopwatch;
     this.beganNanos = clock.monotonicNanos();
     this.sinceNanos = beganNanos;
+    if (stopwatch != null) {
+      stopwatch.start(beganNanos);
+    }
     OF_THREAD.set(this);
   }
 
@@ -88,12 +103,13 @@ public final class RunningStatement implements AutoCloseable {
     }
   }
 
-  /// Takes the calling thread's statement out of the log and the latency metric, because it lasts
-  /// for as long as its client wants.
+  /// Takes the calling thread's statement out of the log, the latency metric and its tenant's time,
+  /// because it lasts for as long as its client wants.
   public static void markStream() {
     RunningStatement statement = OF_THREAD.get();
     if (statement != null) {
       statement.log.forget(statement);
+      statement.stopCharging(statement.clock.monotonicNanos());
     }
   }
 
@@ -217,16 +233,35 @@ public final class RunningStatement implements AutoCloseable {
 
   StatementReport report() {
     String text = Redaction.of(sql);
+    SortedMap<String, String> read = tags.read();
+    String application =
+        QueryTags.printable(identity.connection().application(), OpenSession.NAME_CHARS_MAX);
     synchronized (this) {
       Map<Phase, Long> totals = new EnumMap<>(nanos);
       var _ = accumulate(totals, clock.monotonicNanos());
-      return new StatementReport(identity.processId(), identity.user(), text, phase(), totals);
+      return new StatementReport(
+          identity.processId(),
+          identity.user(),
+          identity.database(),
+          application,
+          text,
+          read,
+          phase(),
+          totals);
+    }
+  }
+
+  private void stopCharging(long nowNanos) {
+    if (stopwatch != null) {
+      stopwatch.stop(nowNanos);
     }
   }
 
   @Override
   public void close() {
     OF_THREAD.remove();
-    log.ended(this, clock.monotonicNanos() - beganNanos);
+    long now = clock.monotonicNanos();
+    stopCharging(now);
+    log.ended(this, now - beganNanos);
   }
 }

@@ -1,6 +1,7 @@
 package io.halcyon.router.activity;
 
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.monitor.TenantUsage.Stopwatch;
 import io.halcyon.sql.session.Identity;
 import java.time.Duration;
 import java.util.Comparator;
@@ -54,8 +55,11 @@ public final class StatementLog {
   }
 
   /// Registers a statement that the calling thread runs, until the result is closed.
-  public RunningStatement begin(Identity identity, String sql) {
-    RunningStatement statement = new RunningStatement(this, clock, identity, sql);
+  ///
+  /// @param stopwatch measures the time of the session's tenant; null if it is not counted
+  RunningStatement begin(
+      Identity identity, String sql, QueryTags tags, @Nullable Stopwatch stopwatch) {
+    RunningStatement statement = new RunningStatement(this, clock, identity, sql, tags, stopwatch);
     running.add(statement);
     return statement;
   }
@@ -84,6 +88,9 @@ public final class StatementLog {
           .addKeyValue("user", report.user())
           .addKeyValue("millis", millis)
           .addKeyValue("sql", report.text())
+          .addKeyValue("database", report.database())
+          .addKeyValue("application", report.application())
+          .addKeyValue("tags", QueryTags.format(report.tags()))
           .log("slow statement");
     }
   }

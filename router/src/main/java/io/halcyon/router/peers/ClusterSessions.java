@@ -194,6 +194,7 @@ public final class ClusterSessions implements Sessions {
             info.getState(),
             info.getWaitsFor(),
             info.getStatement(),
+            info.getTagsMap(),
             info.getTransactionMillis(),
             info.getStatementMillis(),
             info.getChangedMillis()),

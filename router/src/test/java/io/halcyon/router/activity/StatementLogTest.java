@@ -28,7 +28,7 @@ class StatementLogTest {
 
   @Test
   void thePhasesOfASlowStatementAreAllOfItsTime() {
-    try (var _ = log.begin(ANN, "UPDATE t SET a = 1")) {
+    try (var _ = log.begin(ANN, "UPDATE t SET a = 1", QueryTags.NONE, null)) {
       clock.advanceMillis(1);
       assertThat(spend(Phase.LOCK, 900))
           .extracting(StatementReport::now)
@@ -47,7 +47,7 @@ class StatementLogTest {
   void aStreamIsNeitherSlowNorTimed() {
     List<Long> timed = new ArrayList<>();
     StatementLog timing = new StatementLog(clock, Duration.ofSeconds(1), timed::add);
-    try (var _ = timing.begin(ANN, "START_REPLICATION")) {
+    try (var _ = timing.begin(ANN, "START_REPLICATION", QueryTags.NONE, null)) {
       RunningStatement.markStream();
       clock.advanceMillis(60_000);
       assertThat(timing.running()).isEmpty();
@@ -58,10 +58,10 @@ class StatementLogTest {
 
   @Test
   void quickStatementsAreForgottenAndSlowOnesInTheEnd() {
-    log.begin(ANN, "SELECT 1").close();
+    log.begin(ANN, "SELECT 1", QueryTags.NONE, null).close();
     assertThat(log.slow().newestFirst()).isEmpty();
     for (int i = 0; i < 60; i++) {
-      try (var _ = log.begin(ANN, "TABLE t" + i)) {
+      try (var _ = log.begin(ANN, "TABLE t" + i, QueryTags.NONE, null)) {
         clock.advanceMillis(1_000);
       }
     }

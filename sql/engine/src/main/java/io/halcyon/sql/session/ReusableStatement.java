@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// may then have different columns. Owned by the session's thread.
 public final class ReusableStatement {
   private final Statement statement;
-  private final StatementText text;
   private final List<SqlType> declared;
+  private StatementText text;
   private @Nullable Prepared prepared;
 
   private ReusableStatement(Statement statement, StatementText text, List<SqlType> declared) {
@@ -49,6 +49,13 @@ public final class ReusableStatement {
     }
     return new ReusableStatement(
         statement, StatementText.of(sql, script.parts().getFirst()), List.copyOf(declared));
+  }
+
+  /// Sets the text of the next executions, for `current_query()`.
+  ///
+  /// @param sql has the statement's tokens at the same positions as the text that was parsed
+  public void sentAs(String sql) {
+    text = new StatementText(sql, text.start(), text.end(), text.fingerprint());
   }
 
   /// Runs the statement as a complete message. When this returns or throws, no implicit transaction

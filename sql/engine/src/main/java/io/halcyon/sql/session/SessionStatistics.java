@@ -11,6 +11,8 @@ import io.halcyon.sql.monitor.DatabaseCounters;
 import io.halcyon.sql.monitor.FanOut;
 import io.halcyon.sql.monitor.LocalStatistics;
 import io.halcyon.sql.monitor.StatementText;
+import io.halcyon.sql.monitor.TenantUsage;
+import io.halcyon.sql.monitor.TenantUsage.Stopwatch;
 import io.halcyon.sql.settings.Settings;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +30,10 @@ public final class SessionStatistics {
   private @Nullable Target target;
   private @Nullable Execution current;
   private long accountedNanos;
+  private boolean failureCounted;
 
-  private record Target(LocalStatistics router, Counters database) {}
+  private record Target(
+      LocalStatistics router, Counters database, TenantUsage usage, Stopwatch stopwatch) {}
 
   private enum Stage {
     PAUSED,
@@ -49,7 +53,8 @@ public final class SessionStatistics {
   public void countIn(LocalStatistics router) {
     DatabaseCounters database = router.database(identity.databaseId());
     if (database != null) {
-      target = new Target(router, database.own());
+      Stopwatch stopwatch = router.usage().openSession(identity.tenant());
+      target = new Target(router, database.own(), router.usage().of(identity.tenant()), stopwatch);
       accountedNanos = router.clock().monotonicNanos();
       count(Counter.SESSIONS);
     }
@@ -64,8 +69,26 @@ public final class SessionStatistics {
     return target == null ? null : fanOut;
   }
 
+  /// Returns the stopwatch for the tenant's time; null if the session is not counted.
+  public @Nullable Stopwatch stopwatch() {
+    return target == null ? null : target.stopwatch;
+  }
+
+  /// Called for each error that the client gets. Counts a statement that failed before its
+  /// execution began, as with a syntax error.
+  public void errorSent() {
+    if (target != null && !failureCounted) {
+      target.usage.statementBegan();
+      target.usage.statementFailed();
+    }
+    failureCounted = false;
+  }
+
   /// Returns a paused execution. As in PostgreSQL, `EXECUTE` counts for its `PREPARE`.
   public Execution begin(Statement statement, @Nullable StatementText text) {
+    if (target != null) {
+      target.usage.statementBegan();
+    }
     return new Execution(
         switch (statement) {
           case SessionStatement.Execute execute -> named.textOf(execute);
@@ -123,6 +146,9 @@ public final class SessionStatistics {
     accountIdleTime();
     if (transaction.state() != SessionState.IDLE) {
       transactionEnded(false);
+    }
+    if (target != null) {
+      target.stopwatch.close();
     }
     target = null;
   }
@@ -184,6 +210,8 @@ public final class SessionStatistics {
 
     public void resume() {
       identity.connection().setQuery(query);
+      identity.connection().setApplication(settings.get("application_name"));
+      failureCounted = false;
       if (target != null && stage == Stage.PAUSED) {
         stage = Stage.RUNNING;
         current = this;
@@ -206,6 +234,10 @@ public final class SessionStatistics {
 
     public void failed(SqlError error) {
       pause();
+      if (target != null && stage != Stage.ENDED) {
+        target.usage.statementFailed();
+        failureCounted = true;
+      }
       stage = Stage.ENDED;
       countDeadlock(error);
     }

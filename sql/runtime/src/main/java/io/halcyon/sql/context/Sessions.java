@@ -52,10 +52,12 @@ public interface Sessions {
   /// @param state as in `pg_stat_activity`
   /// @param waitsFor `client`, `lock`, `intent`, `table`, `advisory`, `read`, `write`, or empty
   /// @param statement the running or last statement, without its constants
+  /// @param tags its sqlcommenter tags
   record Activity(
       String state,
       String waitsFor,
       String statement,
+      Map<String, String> tags,
       long transactionMillis,
       long statementMillis,
       long changedMillis) {}

@@ -8,11 +8,16 @@ import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.pgcatalog.SystemRows;
 import io.halcyon.sql.pgcatalog.SystemTable;
 import io.halcyon.sql.text.scalar.Calendar;
+import io.halcyon.sql.value.Json;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Produces `pg_stat_activity`, which lists the sessions of all routers. It has PostgreSQL's
-/// columns, with addresses and transaction ids as text, and a final `router` column. Stateless.
+/// columns, with addresses and transaction ids as text, and then `router` and `query_tags`.
+/// Stateless.
 final class ActivityRows {
   private ActivityRows() {}
 
@@ -25,7 +30,7 @@ final class ActivityRows {
                 + "client_addr text,client_hostname text,client_port int4,backend_start timestamptz,"
                 + "xact_start timestamptz,query_start timestamptz,state_change timestamptz,wait_event_type text,"
                 + "wait_event text,state text,backend_xid text,backend_xmin text,query_id int8,query text,"
-                + "backend_type text,router text",
+                + "backend_type text,router text,query_tags jsonb",
             ActivityRows::fill));
   }
 
@@ -65,6 +70,7 @@ final class ActivityRows {
             .set("state_change", time(activity.changedMillis()))
             .set("state", activity.state())
             .set("query", activity.statement())
+            .set("query_tags", json(activity.tags()))
             .set("backend_type", "client backend")
             .set("router", report.peer().router());
     var _ =
@@ -78,6 +84,12 @@ final class ActivityRows {
           case "write" -> rows.set("wait_event_type", "IO").set("wait_event", "ShardWrite");
           default -> rows;
         };
+  }
+
+  private static @Nullable Json json(Map<String, String> tags) {
+    SortedMap<String, Json> members = new TreeMap<>();
+    tags.forEach((key, value) -> members.put(key, new Json.Text(value)));
+    return members.isEmpty() ? null : new Json.Members(members);
   }
 
   private static @Nullable Long time(long millis) {

@@ -14,6 +14,7 @@ public final class MonitoringTables implements SystemTableProvider {
             PgStatTables.tables(),
             PgStatDatabases.tables(),
             PgStatStatements.tables(),
+            UsageRows.tables(),
             IndexAdvice.tables(),
             PgEmpty.tables(),
             PgLocks.tables(),

@@ -3,6 +3,7 @@ package io.halcyon.sql.table.scan;
 import io.halcyon.sql.fragment.PageCounts;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.monitor.DatabaseCounters;
+import io.halcyon.sql.monitor.TenantUsage;
 
 /// Collects the statistics of one scan, whether the router or the shards read its rows. Owned by
 /// one thread.
@@ -26,7 +27,8 @@ interface ScanCounter {
   }
 
   /// @param fetches whether the table's rows are read, and not only the index's entries
-  record OfIndex(DatabaseCounters counters, int index, int scans, boolean fetches)
+  record OfIndex(
+      DatabaseCounters counters, TenantUsage usage, int index, int scans, boolean fetches)
       implements ScanCounter {
     @Override
     public void started() {
@@ -36,6 +38,7 @@ interface ScanCounter {
     @Override
     public void read(long rows) {
       counters.addRows(index, Counter.ROWS_READ, rows);
+      usage.read(rows);
       if (fetches) {
         counters.addRows(index, Counter.ROWS_FETCHED, rows);
       }

@@ -6,6 +6,7 @@ import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.monitor.DatabaseCounters;
+import io.halcyon.sql.monitor.TenantUsage;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,14 +23,19 @@ final class SequentialScanCounter implements ScanCounter {
   private static final int COLUMNS_MAX = 3;
 
   private final DatabaseCounters counters;
+  private final TenantUsage usage;
   private final TableDescriptor table;
   private final List<BoundExpression> predicates;
   private long read;
   private long matched;
 
   SequentialScanCounter(
-      DatabaseCounters counters, TableDescriptor table, List<BoundExpression> predicates) {
+      DatabaseCounters counters,
+      TenantUsage usage,
+      TableDescriptor table,
+      List<BoundExpression> predicates) {
     this.counters = counters;
+    this.usage = usage;
     this.table = table;
     this.predicates = predicates;
   }
@@ -43,6 +49,7 @@ final class SequentialScanCounter implements ScanCounter {
   public void read(long rows) {
     read += rows;
     counters.addRows(table.id(), Counter.ROWS_READ, rows);
+    usage.read(rows);
   }
 
   @Override

@@ -9,6 +9,8 @@ import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.monitor.DatabaseCounters;
 import io.halcyon.sql.monitor.LocalStatistics;
+import io.halcyon.sql.monitor.TenantUsage;
+import io.halcyon.sql.statement.CurrentTenant;
 import io.halcyon.sql.table.TableLayout;
 import java.util.HashMap;
 import java.util.List;
@@ -17,10 +19,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Collects one transaction's usage statistics for tables and indexes. Reads are counted
-/// immediately, and writes after the commit. Temporary tables are not counted. Owned by the
-/// session's thread.
+/// immediately, and writes after the commit, except in the tenant's usage. Temporary tables are not
+/// counted. Owned by the session's thread.
 public final class TableCounts {
   private @Nullable DatabaseCounters counters;
+  private TenantUsage usage = TenantUsage.UNREPORTED;
   private final Map<Write, Long> writes = new HashMap<>();
 
   private record Write(int table, Counter kind) {}
@@ -28,6 +31,7 @@ public final class TableCounts {
   /// @param database null to count nothing, as for `ANALYZE` and jobs
   public void countIn(@Nullable DatabaseCounters database) {
     counters = database;
+    usage = database == null ? TenantUsage.UNREPORTED : database.usageOf(CurrentTenant.get());
   }
 
   /// Returns the counter of a scan that has not started yet.
@@ -43,18 +47,18 @@ public final class TableCounts {
     EntryLayout entries = layout.indexNumbered(number).entries();
     IndexDescriptor index = entries.index();
     if (index.primary() && (unbounded || !layout.table().hasPrimaryKey())) {
-      return new SequentialScanCounter(counters, layout.table(), access.conditions());
+      return new SequentialScanCounter(counters, usage, layout.table(), access.conditions());
     }
     boolean fetches =
         index.primary() || index.inverted() || !entries.covers(access.neededColumns());
-    return new ScanCounter.OfIndex(counters, index.id(), ranges, fetches);
+    return new ScanCounter.OfIndex(counters, usage, index.id(), ranges, fetches);
   }
 
   /// Counts lookups of single keys in an index.
   public void lookedUp(TableDescriptor table, int number, int keys, long found) {
     if (counters != null && !table.temporary()) {
       int index = Objects.requireNonNull(table.indexNumbered(number)).id();
-      ScanCounter scan = new ScanCounter.OfIndex(counters, index, keys, true);
+      ScanCounter scan = new ScanCounter.OfIndex(counters, usage, index, keys, true);
       scan.started();
       scan.read(found);
     }
@@ -63,6 +67,7 @@ public final class TableCounts {
   public void wrote(TableDescriptor table, Counter kind, long rows) {
     if (counters != null && !table.temporary()) {
       writes.merge(new Write(table.id(), kind), rows, Long::sum);
+      usage.wrote(rows);
     }
   }
 
