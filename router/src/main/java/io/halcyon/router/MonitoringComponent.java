@@ -66,7 +66,8 @@ record MonitoringComponent(
             identity::shownAddress,
             cluster.isolation());
     Activity activity = new Activity(sql.statements(), transactions.conflicts(), keyNames);
-    LocalReports reports = new LocalReports(identity::name, startSampler(context), activity);
+    MetricSampler sampler = startSampler(context, UsageMonitor.start(context, sql));
+    LocalReports reports = new LocalReports(identity::name, sampler, activity);
     PeerRequestHandler localHandler =
         new PeerRequestHandler(
             open,
@@ -102,12 +103,15 @@ record MonitoringComponent(
     context.onClose(timer::close);
   }
 
-  private static MetricSampler startSampler(RouterContext context) {
+  private static MetricSampler startSampler(RouterContext context, UsageMonitor usage) {
     RouterMetrics metrics = context.metrics();
     ProcessResources process =
         new ProcessResources(EngineComponent.spillDirectory(context.config().sql()));
     process.register(metrics::gauge, context.tls(), context.clock());
-    MetricSampler sampler = new MetricSampler(process, context.clock(), metrics::sample);
+    MetricSampler sampler = new MetricSampler(process, context.clock(), sample -> {
+ metrics.sample(sample);
+ usage.sample();
+ });
     sampler.start();
     context.onClose(sampler::close);
     return sampler;

@@ -37,7 +37,13 @@ public final class RecentStatus<T> {
 
   /// Returns a figure of the status; NaN before the first reading and after a failed one. Blocks
   /// for half a second at most.
-  public synchronized double measure(ToDoubleFunction<T> figure) {
+  public double measure(ToDoubleFunction<T> figure) {
+    T status = get();
+    return status == null ? Double.NaN : figure.applyAsDouble(status);
+  }
+
+  /// Like {@link #measure}, but returns the status itself, or null.
+  public synchronized @Nullable T get() {
     if (!inUse.getAsBoolean()) {
       latest = none;
     } else if (run == null
@@ -46,8 +52,7 @@ public final class RecentStatus<T> {
       run = CompletableFuture.supplyAsync(this::refresh, Thread::startVirtualThread);
       var _ = run.copy().completeOnTimeout(false, WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
     }
-    T status = latest;
-    return status == null ? Double.NaN : figure.applyAsDouble(status);
+    return latest;
   }
 
   private boolean refresh() {

@@ -71,6 +71,7 @@ final class CallRouter {
       case CONDITIONAL -> conditional(call.getConditional(), role, admitted);
       case MULTI_GET -> {
         admitted.setOperationType(KvOperation.MULTI_GET);
+        admitted.setKeys(call.getMultiGet().getKeysCount(), 0);
         Failure invalid = checkKeys(call.getMultiGet().getKeysList());
         if (invalid != null) {
           admitted.failed(invalid);
@@ -122,6 +123,7 @@ final class CallRouter {
   private void increment(
       IncrementRequest request, long role, KvRequestHandler.AdmittedOperation admitted) {
     admitted.setOperationType(KvOperation.INCREMENT);
+    admitted.setKeys(1, 1);
     Failure invalid = KvLimits.key(request.getKey());
     if (invalid != null) {
       admitted.failed(invalid);
@@ -159,8 +161,11 @@ final class CallRouter {
 
   private void atomic(
       AtomicWrite atomicWrite, long role, KvRequestHandler.AdmittedOperation admitted) {
-    Failure invalid = checkKeys(atomicWrite.keys());
-    for (Write write : atomicWrite.writes()) {
+    List<ByteString> keys = atomicWrite.keys();
+    List<Write> writes = atomicWrite.writes();
+    admitted.setKeys(keys.size() - writes.size(), writes.size());
+    Failure invalid = checkKeys(keys);
+    for (Write write : writes) {
       invalid = invalid == null ? checkWrite(write) : invalid;
     }
     if (invalid != null) {

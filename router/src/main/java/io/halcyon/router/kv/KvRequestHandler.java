@@ -15,6 +15,7 @@ import io.halcyon.router.dispatch.Operation;
 import io.halcyon.router.history.ProtectedTimestamps;
 import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.trace.TraceSpan;
+import io.halcyon.sql.monitor.TenantUsage;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,11 +56,12 @@ public final class KvRequestHandler {
   ///
   /// @param guard authorizes the client's key accesses
   public void submit(OpRequest request, KeyGuard guard, Completion completion) {
-    AdmittedOperation admitted = new AdmittedOperation(request, completion);
+    AdmittedOperation admitted = new AdmittedOperation(request, guard.usage(), completion);
     Failure rateLimited = guard.checkRateLimit();
     Failure refused = rateLimited == null ? admission.admit(admitted.size) : rateLimited;
     if (refused != null) {
       events.failed(admitted.operation, refused, 0);
+      admitted.usage.called(0, false);
       completion.failed(refused);
       return;
     }
@@ -80,6 +82,7 @@ public final class KvRequestHandler {
       admitted.failed(invalid);
       return;
     }
+    admitted.setKeys(request.kind().writes() ? 0 : 1, request.kind().writes() ? 1 : 0);
     guard.authorize(
         () -> KeyAccessCollector.ofPoint(request),
         () -> send(request, guard.role(), admitted),
@@ -144,9 +147,13 @@ public final class KvRequestHandler {
     final int size;
     private final Completion completion;
     private final @Nullable MessageReservation reservation;
+    private final TenantUsage usage;
     private KvOperation operation;
+    private int keysRead;
+    private int keysWritten;
 
-    AdmittedOperation(OpRequest request, Completion completion) {
+    AdmittedOperation(OpRequest request, TenantUsage usage, Completion completion) {
+      this.usage = usage;
       this.completion = completion;
       this.reservation = request.kind().writes() ? null : dispatcher.pool().newReservation();
       this.size = OPERATION_BYTES + request.bodyLength();
@@ -166,10 +173,20 @@ public final class KvRequestHandler {
       operation = call;
     }
 
+    /// Sets the numbers of keys that are charged to the tenant if the operation succeeds.
+    void setKeys(int read, int written) {
+      keysRead = read;
+      keysWritten = written;
+    }
+
     @Override
     public void ok(byte[] body) {
       admission.release(size);
-      events.completed(operation, dispatcher.nowNanos() - startNanos);
+      long nanos = dispatcher.nowNanos() - startNanos;
+      events.completed(operation, nanos);
+      usage.called(nanos, true);
+      usage.read(keysRead);
+      usage.wrote(keysWritten);
       // From here on, the transport to the client reserves its own memory for the response.
       completion.ok(body);
       releaseMemory();
@@ -178,7 +195,9 @@ public final class KvRequestHandler {
     @Override
     public void failed(Failure failure) {
       admission.release(size);
-      events.failed(operation, failure, dispatcher.nowNanos() - startNanos);
+      long nanos = dispatcher.nowNanos() - startNanos;
+      events.failed(operation, failure, nanos);
+      usage.called(nanos, false);
       completion.failed(failure);
       releaseMemory();
     }

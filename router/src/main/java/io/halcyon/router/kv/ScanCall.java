@@ -47,7 +47,7 @@ final class ScanCall {
   private final ScanConfig config;
   private final ScanRequest request;
   private final long deadlineNanos;
-  private final Completion completion;
+  private final KvRequestHandler.AdmittedOperation completion;
 
   // Guarded by this.
   private ScanRange whole = new ScanRange(ByteString.EMPTY, ByteString.EMPTY, false);
@@ -66,7 +66,7 @@ final class ScanCall {
       ScanConfig config,
       ScanRequest request,
       long deadlineNanos,
-      Completion completion) {
+      KvRequestHandler.AdmittedOperation completion) {
     this.dispatcher = dispatcher;
     this.protectedTimestamps = protectedTimestamps;
     this.config = config;
@@ -261,6 +261,7 @@ final class ScanCall {
   private byte[] answer(ScanMerge merged) {
     ScanResponse.Builder response =
         ScanResponse.newBuilder().addAllItems(merged.page()).setReadTimestamp(Math.max(0, readAt));
+    completion.setKeys(response.getItemsCount(), 0);
     if (!merged.isExhausted()) {
       ByteString last = merged.page().getLast().getKey();
       PageToken next = new PageToken(whole.reverse(), readAt, whole.digest(), last);

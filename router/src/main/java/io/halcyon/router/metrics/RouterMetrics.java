@@ -58,6 +58,8 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
   private final LongAdder unsampledErrors = new LongAdder();
   private final SqlMetrics sql = new SqlMetrics(registry, unsampledErrors);
 
+  private volatile Runnable beforeScrape = () -> {};
+
   public RouterMetrics() {
     for (KvOperation operation : KvOperation.values()) {
       latency.put(operation, timer(operation));
@@ -102,6 +104,18 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
 
   public SqlMetrics sql() {
     return sql;
+  }
+
+  /// Registers the metrics of tenants. Called once.
+  ///
+  /// @param showsNames false to label databases and roles with their OIDs
+  public TenantMetrics tenants(boolean showsNames) {
+    return new TenantMetrics(registry, showsNames);
+  }
+
+  /// Sets what updates the series whose labels depend on the data.
+  public void beforeScrape(Runnable update) {
+    beforeScrape = update;
   }
 
   /// Moves the load since the last call into a sample of the console's history.
@@ -184,6 +198,7 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
 
   /// Returns everything in the Prometheus text format.
   public String scrape() {
+    beforeScrape.run();
     return registry.scrape();
   }
 

@@ -7,6 +7,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.KeyGuard;
+import io.halcyon.router.txn.kv.KeyCounts;
 import io.halcyon.router.txn.kv.KvTransactions;
 import io.halcyon.router.txn.kv.KvTransactions.Requester;
 import io.halcyon.rpc.CallGuard;
@@ -14,7 +15,9 @@ import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.trace.CurrentSpan;
 import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.sql.auth.privilege.KeyAccess;
+import io.halcyon.sql.monitor.TenantUsage;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -42,21 +45,46 @@ final class BlockingCalls {
     int bytes = REQUEST_BYTES + request.getSerializedSize();
     run(
         uses,
-        requester ->
-            observer.onNext(transactions.admitted(bytes, () -> work.apply(request, requester))),
+        (requester, usage) -> {
+          long began = transactions.nowNanos();
+          R response;
+          try {
+            response = transactions.admitted(bytes, () -> work.apply(request, requester));
+          } finally {
+            usage.worked(transactions.nowNanos() - began);
+          }
+          KeyCounts.charge(usage, request, response);
+          observer.onNext(response);
+        },
         observer);
   }
 
   /// Serves a call that sends its own responses and may wait for a long time. The limits on
-  /// transactions and watches bound the number of such calls.
+  /// transactions and watches bound the number of such calls. Its time is not charged to its tenant.
   void run(Supplier<List<KeyAccess>> uses, Consumer<Requester> work, StreamObserver<?> observer) {
+    run(uses, (requester, _) -> work.accept(requester), observer);
+  }
+
+  private void run(Supplier<List<KeyAccess>> uses, BiConsumer<Requester, TenantUsage> work, StreamObserver<?> observer) {
     if (observer instanceof ServerCallStreamObserver<?> call) {
       // With a handler set, answering a call that the client has cancelled does not throw.
       call.setOnCancelHandler(() -> {});
     }
-    Consumer<Failure> fail = failure -> observer.onError(Failures.exception(failure));
+    KeyGuard guard;
     try {
-      KeyGuard guard = guard();
+      guard = guard();
+    } catch (HalcyonException e) {
+      observer.onError(Failures.exception(e.failure()));
+      return;
+    }
+    TenantUsage usage = guard.usage();
+    usage.statementBegan();
+    Consumer<Failure> fail =
+        failure -> {
+          usage.statementFailed();
+          observer.onError(Failures.exception(failure));
+        };
+    try {
       Failure early = guard.checkRateLimit();
       if (early != null) {
         fail.accept(early);
@@ -68,7 +96,7 @@ final class BlockingCalls {
       Runnable serve =
           () -> {
             CurrentSpan.set(span);
-            serve(() -> work.accept(requester), observer);
+            serve(() -> work.accept(requester, usage), observer, fail);
           };
       guard.authorize(() -> needed, () -> CallGuard.startThread("halcyon-kv", serve), fail);
     } catch (HalcyonException e) {
@@ -81,12 +109,12 @@ final class BlockingCalls {
     return access.guard(AuthInterceptor.caller());
   }
 
-  private static void serve(Runnable work, StreamObserver<?> observer) {
+  private static void serve(Runnable work, StreamObserver<?> observer, Consumer<Failure> fail) {
     try {
       work.run();
       observer.onCompleted();
     } catch (HalcyonException e) {
-      observer.onError(Failures.exception(e.failure()));
+      fail.accept(e.failure());
     }
   }
 }

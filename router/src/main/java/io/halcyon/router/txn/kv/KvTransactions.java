@@ -79,6 +79,11 @@ public final class KvTransactions {
     }
   }
 
+  /// Returns the time of the monotonic clock.
+  public long nowNanos() {
+    return shards.nowNanos();
+  }
+
   /// Binds a request to its id, or to a new one if it has none.
   public IdentifiedRequest identify(
       Requester requester, io.halcyon.proto.v1.RequestId id, Message request) {

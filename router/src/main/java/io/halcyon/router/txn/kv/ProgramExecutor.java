@@ -18,6 +18,7 @@ import io.halcyon.router.txn.TransactionMetadata;
 import io.halcyon.router.txn.Transactions;
 import io.halcyon.router.txn.shard.TxnShardClient;
 import io.halcyon.rpc.trace.TraceSpan;
+import io.halcyon.sql.monitor.TenantUsage;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.CoordinatorConfig;
 import io.halcyon.txn.record.Key;
@@ -80,7 +81,10 @@ public final class ProgramExecutor {
     Failure limited = guard.checkRateLimit();
     Failure early = limited == null ? dispatcher.checkWriteBacklog(bytes) : limited;
     Failure refused = early == null ? admission.admit(bytes) : early;
+    TenantUsage usage = guard.usage();
+    long startNanos = shards.nowNanos();
     if (refused != null) {
+      usage.called(0, false);
       reply.onFailure(refused);
       return () -> {};
     }
@@ -94,12 +98,15 @@ public final class ProgramExecutor {
           @Override
           public void onResponse(OneShotResponse response) {
             admission.release(bytes);
+            usage.called(shards.nowNanos() - startNanos, true);
+            KeyCounts.charge(usage, request, response);
             reply.onResponse(response);
           }
 
           @Override
           public void onFailure(Failure failure) {
             admission.release(bytes);
+            usage.called(shards.nowNanos() - startNanos, false);
             reply.onFailure(failure);
           }
         };

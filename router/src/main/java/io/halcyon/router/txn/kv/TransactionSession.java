@@ -10,6 +10,7 @@ import io.halcyon.router.txn.Strand;
 import io.halcyon.router.txn.TxnFailures;
 import io.halcyon.router.txn.shard.TxnShardClient;
 import io.halcyon.sql.auth.privilege.KeyAccess;
+import io.halcyon.sql.monitor.TenantUsage;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -45,6 +46,7 @@ public final class TransactionSession {
   private final Strand strand = new Strand();
   private final Deque<Received> queue = new ArrayDeque<>();
   private @Nullable Received current;
+  private long currentSinceNanos;
   private @Nullable KvSessionTransaction transaction;
   // The attempt's first failure of a request that the client may have pipelined without awaiting
   // it.
@@ -138,6 +140,7 @@ public final class TransactionSession {
         break;
       }
       current = next;
+      currentSinceNanos = shards.nowNanos();
       serve(next);
     }
     processing = false;
@@ -256,6 +259,7 @@ public final class TransactionSession {
     }
     current = null;
     noteFailure(answered.request, response);
+    charge(answered.request, response);
     if (transaction != null && response.getFailed().getGoesOn()) {
       response.getFailedBuilder().setAnchor(transaction.anchor());
     }
@@ -269,6 +273,15 @@ public final class TransactionSession {
       sink.requestNext();
     }
     processQueue();
+  }
+
+  private void charge(TxnRequest request, TxnResponse.Builder response) {
+    TenantUsage usage = guard.usage();
+    boolean succeeded = !(response.hasFailed() || response.hasAmbiguous() || response.hasMustRestart());
+    usage.called(shards.nowNanos() - currentSinceNanos, succeeded);
+    if (succeeded) {
+      KeyCounts.charge(usage, request, response);
+    }
   }
 
   private void release(Received received) {

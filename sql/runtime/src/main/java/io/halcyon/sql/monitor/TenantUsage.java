@@ -74,10 +74,15 @@ public final class TenantUsage {
     failed.increment();
   }
 
+  /// Adds time that no stopwatch has measured.
+  public void worked(long elapsedNanos) {
+    nanos.add(elapsedNanos);
+  }
+
   /// Counts a key-value call that has ended.
   public void called(long elapsedNanos, boolean succeeded) {
     statements.increment();
-    nanos.add(elapsedNanos);
+    worked(elapsedNanos);
     if (!succeeded) {
       failed.increment();
     }
