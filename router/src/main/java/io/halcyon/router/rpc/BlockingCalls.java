@@ -14,6 +14,7 @@ import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.trace.CurrentSpan;
 import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.sql.auth.privilege.KeyAccess;
+import io.halcyon.sql.statement.CurrentTenant;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -68,7 +69,9 @@ final class BlockingCalls {
       Runnable serve =
           () -> {
             CurrentSpan.set(span);
-            serve(() -> work.accept(requester), observer);
+            try (var _ = CurrentTenant.enter(guard.tenant())) {
+              serve(() -> work.accept(requester), observer);
+            }
           };
       guard.authorize(() -> needed, () -> CallGuard.startThread("halcyon-kv", serve), fail);
     } catch (HalcyonException e) {

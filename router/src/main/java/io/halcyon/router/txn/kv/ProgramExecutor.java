@@ -18,6 +18,7 @@ import io.halcyon.router.txn.TransactionMetadata;
 import io.halcyon.router.txn.Transactions;
 import io.halcyon.router.txn.shard.TxnShardClient;
 import io.halcyon.rpc.trace.TraceSpan;
+import io.halcyon.sql.statement.CurrentTenant;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.CoordinatorConfig;
 import io.halcyon.txn.record.Key;
@@ -128,7 +129,11 @@ public final class ProgramExecutor {
           () -> TxnKeyAccesses.of(request.getStepsList()),
           () ->
               shards.whenRingAvailable(
-                  () -> later.begun(begin(program, id, millis, metadata, released)),
+                  () -> {
+                    try (var _ = CurrentTenant.enter(guard.tenant())) {
+                      later.begun(begin(program, id, millis, metadata, released));
+                    }
+                  },
                   released::onFailure),
           released::onFailure);
       return later;

@@ -10,6 +10,7 @@ import io.halcyon.router.txn.Strand;
 import io.halcyon.router.txn.TxnFailures;
 import io.halcyon.router.txn.shard.TxnShardClient;
 import io.halcyon.sql.auth.privilege.KeyAccess;
+import io.halcyon.sql.statement.CurrentTenant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -239,7 +240,7 @@ public final class TransactionSession {
 
   private void beginRouted(TxnRequest request) {
     TxnResponse.Builder response;
-    try {
+    try (var _ = CurrentTenant.enter(guard.tenant())) {
       KvSessionTransaction begun = sessions.begin(strand, request.getBegin(), client, guard.role());
       transaction = begun;
       response = begun.begun();
