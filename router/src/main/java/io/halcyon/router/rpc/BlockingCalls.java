@@ -16,6 +16,7 @@ import io.halcyon.rpc.trace.CurrentSpan;
 import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.sql.auth.privilege.KeyAccess;
 import io.halcyon.sql.monitor.TenantUsage;
+import io.halcyon.sql.statement.CurrentTenant;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -96,7 +97,9 @@ final class BlockingCalls {
       Runnable serve =
           () -> {
             CurrentSpan.set(span);
-            serve(() -> work.accept(requester, usage), observer, fail);
+            try (var _ = CurrentTenant.enter(guard.tenant())) {
+              serve(() -> work.accept(requester, usage), observer, fail);
+            }
           };
       guard.authorize(() -> needed, () -> CallGuard.startThread("halcyon-kv", serve), fail);
     } catch (HalcyonException e) {

@@ -11,6 +11,7 @@ import io.halcyon.router.txn.TxnFailures;
 import io.halcyon.router.txn.shard.TxnShardClient;
 import io.halcyon.sql.auth.privilege.KeyAccess;
 import io.halcyon.sql.monitor.TenantUsage;
+import io.halcyon.sql.statement.CurrentTenant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -242,7 +243,7 @@ public final class TransactionSession {
 
   private void beginRouted(TxnRequest request) {
     TxnResponse.Builder response;
-    try {
+    try (var _ = CurrentTenant.enter(guard.tenant())) {
       KvSessionTransaction begun = sessions.begin(strand, request.getBegin(), client, guard.role());
       transaction = begun;
       response = begun.begun();
