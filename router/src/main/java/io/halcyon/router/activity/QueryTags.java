@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 /// The sqlcommenter tags of a statement: `/*key='value',key='value'*/` at its start or end, with
 /// URL-encoded keys and values. Other comments have no tags. The comments are parsed only when the
 /// tags are read. Immutable.
-final class QueryTags {
+public final class QueryTags {
   static final QueryTags NONE = new QueryTags("", "");
 
   /// How many characters at each end of a statement are searched for comments.
@@ -146,7 +146,7 @@ final class QueryTags {
   }
 
   /// Writes tags as sqlcommenter does, so that no value can pass for another tag.
-  static String format(Map<String, String> tags) {
+  public static String format(Map<String, String> tags) {
     return tags.entrySet().stream()
         .map(tag -> encoded(tag.getKey()) + "='" + encoded(tag.getValue()) + "'")
         .collect(Collectors.joining(","));

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.halcyon.core.failure.TxnConflict;
 import io.halcyon.router.activity.KeyNames;
 import io.halcyon.router.activity.Phase;
+import io.halcyon.router.activity.QueryTags;
 import io.halcyon.router.activity.RecentEvents;
 import io.halcyon.router.activity.StatementLog;
 import io.halcyon.router.activity.StatementReport;
@@ -28,7 +29,10 @@ public record Activity(StatementLog statements, RecentEvents<Conflict> conflicts
   private static void write(JsonGenerator json, StatementReport statement) throws IOException {
     json.writeNumberField("session", statement.session());
     json.writeStringField("user", statement.user());
+    json.writeStringField("database", statement.database());
+    json.writeStringField("application", statement.application());
     json.writeStringField("sql", statement.text());
+    json.writeStringField("tags", QueryTags.format(statement.tags()));
     json.writeStringField("phase", statement.now().label());
     json.writeObjectFieldStart("millis");
     for (Phase phase : Phase.values()) {

@@ -2,6 +2,7 @@ package io.halcyon.router.console;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.router.activity.QueryTags;
 import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.context.Sessions.Report;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /// Writes the SQL connections of all routers as `rows`, each with the sessions that block it.
@@ -67,6 +69,7 @@ final class ConnectionsJson {
     json.writeStringField("state", activity.state());
     json.writeStringField("waitsFor", activity.waitsFor());
     json.writeStringField("sql", activity.statement());
+    json.writeStringField("tags", QueryTags.format(new TreeMap<>(activity.tags())));
     json.writeNumberField("stateMillis", Math.max(0, nowMillis - activity.changedMillis()));
     if (activity.transactionMillis() != 0) {
       json.writeNumberField(

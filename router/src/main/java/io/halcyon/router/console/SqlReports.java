@@ -79,6 +79,24 @@ public final class SqlReports {
       FROM halcyon_schedules ORDER BY failures DESC, datname, jobid LIMIT 200
       """;
 
+  /// The rows of key-value callers have no database.
+  private static final String TENANTS =
+      """
+      SELECT datid, usesysid, datname::text AS database, usename::text AS "user", load, running,
+        statements_per_second AS "statementRate", rows_read_per_second AS "readRate",
+        rows_written_per_second AS "writeRate", memory_bytes AS memory, temp_bytes AS temporary,
+        statements, failed, total_time AS "totalMillis", spilled_bytes AS spilled,
+        count(*) OVER () AS total
+      FROM halcyon_stat_usage ORDER BY load DESC, total_time DESC LIMIT 100
+      """;
+
+  private static final String DATABASES =
+      """
+      SELECT datid, datname::text AS database, stored_bytes AS bytes, load, statements,
+        total_time AS "totalMillis", count(*) OVER () AS total
+      FROM halcyon_stat_database_usage ORDER BY stored_bytes DESC, datname LIMIT 100
+      """;
+
   private final SqlServices services;
   private final SystemQueries queries;
   private final Supplier<CatalogSnapshot> catalog;
@@ -95,6 +113,14 @@ public final class SqlReports {
 
   String statements() {
     return Json.object(json -> write(json, queries.run(DatabaseDescriptor.FIRST, STATEMENTS)));
+  }
+
+  String tenants() {
+    return Json.object(json -> write(json, queries.run(DatabaseDescriptor.FIRST, TENANTS)));
+  }
+
+  String databases() {
+    return Json.object(json -> write(json, queries.run(DatabaseDescriptor.FIRST, DATABASES)));
   }
 
   String jobs() {

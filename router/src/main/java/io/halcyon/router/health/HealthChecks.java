@@ -29,8 +29,9 @@ public final class HealthChecks {
     // SQL would wait for a shard that has no leader.
     if (findings.stream().noneMatch(each -> each.severity() == Finding.Severity.CRITICAL)) {
       for (SqlCheck check : SqlCheck.values()) {
-        // Routers of the previous release lack these jobs and their views.
-        if (check != SqlCheck.JOBS || Finalization.isDone(cluster.getState().getLevel())) {
+        // Routers of the previous release lack these views.
+        boolean isNew = check == SqlCheck.JOBS || check == SqlCheck.USAGE;
+        if (!isNew || Finalization.isDone(cluster.getState().getLevel())) {
           findings.addAll(sql.apply(check));
         }
       }

@@ -11,7 +11,8 @@ public enum SqlCheck {
   LOCKS,
   INDEXES,
   REPLICATION,
-  JOBS;
+  JOBS,
+  USAGE;
 
   /// Runs queries with a superuser's privileges.
   @FunctionalInterface
@@ -30,6 +31,7 @@ public enum SqlCheck {
         case INDEXES -> IndexFindings.of(queries, audience);
         case REPLICATION -> ReplicationFindings.of(ReplicationStatus.read(queries), audience);
         case JOBS -> JobFindings.of(JobStatus.read(queries), audience);
+        case USAGE -> NoisyTenants.of(queries, audience);
       };
     } catch (HalcyonException e) {
       return notChecked(audience == Audience.PUBLIC ? "the query failed" : e.failure().message());
@@ -45,7 +47,7 @@ public enum SqlCheck {
             "not checked: " + why,
             switch (this) {
               case LOCKS -> "see halcyon admin txn list --blocked";
-              case INDEXES, REPLICATION, JOBS -> "run halcyon doctor again later";
+              case INDEXES, REPLICATION, JOBS, USAGE -> "run halcyon doctor again later";
             }));
   }
 }

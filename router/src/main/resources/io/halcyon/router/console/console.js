@@ -2,7 +2,7 @@
 import { showCluster } from "./cluster.js";
 import { $, element, keyed, request, show } from "./dom.js";
 import { showHistory } from "./history.js";
-import { showActivity, showConnections, showHotKeys, showJobs, showSchedules, showSlots, showStatements, showSubscriptions, showTables } from "./sql.js";
+import { showActivity, showConnections, showDatabases, showHotKeys, showJobs, showSchedules, showSlots, showStatements, showSubscriptions, showTables, showTenants } from "./sql.js";
 
 const LATE_MILLIS = 6e3;
 const links = [...document.querySelectorAll("nav a")];
@@ -26,6 +26,8 @@ const sources = [
   { path: "statements.json", pages: ["statements"], seconds: 4, show: showStatements },
   { path: "cluster-activity.json", pages: ["statements"], seconds: 2, show: showActivity },
   { path: "connections.json", pages: ["connections"], seconds: 2, show: showConnections },
+  { path: "tenants.json", pages: ["tenants"], seconds: 2, show: showTenants },
+  { path: "databases.json", pages: ["tenants"], seconds: 10, show: showDatabases },
   { path: "tables.json", query: () => "?database=" + encodeURIComponent($("database").value), pages: ["tables"], seconds: 10, show: showTables },
   { path: "hot-keys.json", pages: ["tables"], seconds: 4, show: showHotKeys },
   { path: "jobs.json", pages: ["jobs"], seconds: 2, show: showJobs },

@@ -1,7 +1,7 @@
-// Statements, connections, tables, jobs and replication: the pages for superusers.
+// Statements, connections, tenants, tables, jobs and replication: the pages for superusers.
 import { $, clockTime, code, column, count, duration, element, note, numeric, parent, show, size, table } from "./dom.js";
 
-const SQL = column("Statement", "sql", text => parent("div", "clipped", code(text)), "wide");
+const SQL = column("Statement", "sql", (text, { tags }) => parent("div", "clipped", code(text), ...tags ? [note(tags)] : []), "wide");
 const name = (title, key, detail) => column(title, key, (value, row) =>
   [element("span", value || "–", { title: value }), note(row[detail] ?? "")], "name");
 
@@ -81,6 +81,18 @@ export function showConnections(report) {
   chains(lockChains(report.rows), "No connection is blocked.");
   connections(report);
 }
+
+// ---- tenants
+
+const LOAD = numeric("Load", "load", load => load.toFixed(2));
+export const showTenants = listing("tenant-list", ["datid", "usesysid"], "those with the most load", "No statements yet.", [
+  column("Database, role", "datid", (id, { database, user }) =>
+    [id ? element("span", database, { title: database }) : element("span", "key-value calls", { class: "soft" }), note(user ?? "no role")], "name"),
+  LOAD, numeric("Running", "running"), numeric("Statements/s", "statementRate"), numeric("Read/s", "readRate"), numeric("Written/s", "writeRate"),
+  numeric("Memory", "memory", size), numeric("Temporary files", "temporary", size),
+  numeric("Statements", "statements"), numeric("Failed", "failed"), numeric("Time", "totalMillis", duration), numeric("Spilled", "spilled", size)]);
+export const showDatabases = listing("database-list", ["datid"], "the largest", "No databases.", [
+  column("Database", "database", String, "wide"), numeric("Size", "bytes", size), LOAD, numeric("Statements", "statements"), numeric("Time", "totalMillis", duration)]);
 
 // ---- tables and jobs
 
