@@ -66,6 +66,8 @@ class ConsoleIT {
           "cluster-activity",
           "statements",
           "connections",
+          "tenants",
+          "databases",
           "tables",
           "hot-keys",
           "jobs",
@@ -216,6 +218,7 @@ class ConsoleIT {
         Eventually.holds("the second router is ready", second::ready);
         seesALockChain(browser, second);
         seesStatementsTablesAndJobs(browser);
+        seesTenants(browser);
         seesASubscription(browser);
         browser.show("Processes");
         for (String process : List.of("n1 \\S+", cluster.routerAddress(), address)) {
@@ -419,6 +422,19 @@ class ConsoleIT {
     browser.click("#database option[value^='<']");
     browser.awaitText("table-list", "no tables");
     readUntilShown(browser, "hot-keys", "<img>");
+  }
+
+  private static void seesTenants(ConsoleBrowser browser) {
+    try (SqlSession session = cluster.client().sql().with(SqlOptions.DEFAULT.in(MARKUP)).open()) {
+      session.query("SELECT 1 /*tenant='%3Cimg%3E'*/");
+      browser.show("Connections");
+      browser.awaitText("connection-list", "SELECT ? tenant='%3Cimg%3E'");
+    }
+    browser.show("Tenants");
+    browser.awaitMatch("tenant-list", MARKUP + " halcyon [\\d.]+ 0 .* 1 0 \\S+ m?s 0 B");
+    browser.awaitText("tenant-list", "key-value calls halcyon");
+    browser.awaitMatch("database-list", "halcyon [\\d.]+ .iB .*" + MARKUP + " 0 B");
+    assertThat(browser.count("img")).isZero();
   }
 
   /// The subscriber is another database, and logs in over TLS by password and then by certificate.

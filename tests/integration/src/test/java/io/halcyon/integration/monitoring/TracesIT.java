@@ -92,7 +92,7 @@ class TracesIT {
   }
 
   private static String comment(String trace) {
-    return "/*route='%2F" + SECRET + "',traceparent='" + trace + "'*/";
+    return "/* " + SECRET + " */ /*route='%2Fnotes',traceparent='" + trace + "'*/";
   }
 
   /// Waits for a span by the pattern of its path from the caller.
@@ -205,6 +205,15 @@ class TracesIT {
 
     assertThat(await(trace, "sql > lock wait row").nanos()).isPositive();
     await(trace, "sql" + TO_DISK);
+    Eventually.holds(
+        "the statement and its commit have the tags and the application",
+        () ->
+            collector.spans(trace).stream()
+                    .map(TraceCollector.Span::raw)
+                    .filter(raw -> raw.contains("halcyon.tag.route") && raw.contains("/notes"))
+                    .filter(raw -> raw.contains("PostgreSQL JDBC Driver"))
+                    .count()
+                == 2);
   }
 
   @Test
