@@ -72,6 +72,7 @@ tests:
       - {series: 'halcyon_router_slots_lost', values: 1x30}
       - {series: 'halcyon_router_erasure_pending_seconds', values: 22000x30}
       - {series: 'halcyon_router_placement_rules_unmet', values: 1x30}
+      - {series: 'halcyon_router_tenant_stored_limit_ratio', values: 0.95x30}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
@@ -102,6 +103,7 @@ tests:
           - {labels: '{alertname="HalcyonReplicationSlotLost"}', value: 1}
           - {labels: '{alertname="HalcyonErasureStalled"}', value: 1}
           - {labels: '{alertname="HalcyonPlacementRuleUnmet"}', value: 1}
+          - {labels: '{alertname="HalcyonTenantNearStorageLimit"}', value: 1}
   - name: alerts about backups and feeds outlast a router, and ignore one that knows nothing
     interval: 1m
     input_series:

@@ -279,3 +279,10 @@ groups:
         annotations:
           summary: "{{ $value }} placement rules are not met."
           runbook: docs/operate/runbooks.md#halcyonplacementruleunmet
+      - alert: HalcyonTenantNearStorageLimit
+        expr: max by (namespace) (halcyon_router_tenant_stored_limit_ratio > 0.9)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A database or role stores {{ $value | humanizePercentage }} of its limit.
+          runbook: docs/operate/runbooks.md#halcyontenantnearstoragelimit

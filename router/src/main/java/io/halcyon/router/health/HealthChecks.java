@@ -29,9 +29,7 @@ public final class HealthChecks {
     // SQL would wait for a shard that has no leader.
     if (findings.stream().noneMatch(each -> each.severity() == Finding.Severity.CRITICAL)) {
       for (SqlCheck check : SqlCheck.values()) {
-        // Routers of the previous release lack these views.
-        boolean isNew = check == SqlCheck.JOBS || check == SqlCheck.USAGE;
-        if (!isNew || Finalization.isDone(cluster.getState().getLevel())) {
+        if (!check.needsFinalization() || Finalization.isDone(cluster.getState().getLevel())) {
           findings.addAll(sql.apply(check));
         }
       }

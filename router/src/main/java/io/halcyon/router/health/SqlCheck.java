@@ -12,7 +12,8 @@ public enum SqlCheck {
   INDEXES,
   REPLICATION,
   JOBS,
-  USAGE;
+  USAGE,
+  LIMITS;
 
   /// Runs queries with a superuser's privileges.
   @FunctionalInterface
@@ -21,6 +22,14 @@ public enum SqlCheck {
     ///
     /// @throws HalcyonException if the query fails
     List<Map<String, String>> run(String sql);
+  }
+
+  /// Returns whether routers of the previous release lack the views that it reads.
+  boolean needsFinalization() {
+    return switch (this) {
+      case LOCKS, INDEXES, REPLICATION -> false;
+      case JOBS, USAGE, LIMITS -> true;
+    };
   }
 
   /// Blocks. A failure becomes a finding, so that it does not hide the others.
@@ -32,6 +41,7 @@ public enum SqlCheck {
         case REPLICATION -> ReplicationFindings.of(ReplicationStatus.read(queries), audience);
         case JOBS -> JobFindings.of(JobStatus.read(queries), audience);
         case USAGE -> NoisyTenants.of(queries, audience);
+        case LIMITS -> LimitFindings.of(queries, audience);
       };
     } catch (HalcyonException e) {
       return notChecked(audience == Audience.PUBLIC ? "the query failed" : e.failure().message());
@@ -47,7 +57,7 @@ public enum SqlCheck {
             "not checked: " + why,
             switch (this) {
               case LOCKS -> "see halcyon admin txn list --blocked";
-              case INDEXES, REPLICATION, JOBS, USAGE -> "run halcyon doctor again later";
+              case INDEXES, REPLICATION, JOBS, USAGE, LIMITS -> "run halcyon doctor again later";
             }));
   }
 }

@@ -3,6 +3,8 @@ package io.halcyon.router.metrics;
 import io.halcyon.core.tenant.Tenant;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.Limit;
+import io.halcyon.sql.catalog.Limits;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.store.StoredBytes;
 import io.halcyon.sql.monitor.Usage;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The usage of a router's largest tenants, and of all others together. Thread-safe.
@@ -38,6 +41,7 @@ public final class TenantMetrics {
   private final Map<Tenant, Series> series = new HashMap<>(); // guarded by this
   private final Series other;
   private final MultiGauge stored;
+  private volatile double storedLimitRatio = Double.NaN;
 
   /// The meters of one label set.
   private final class Series {
@@ -85,6 +89,9 @@ public final class TenantMetrics {
         MultiGauge.builder(PREFIX + "stored.bytes")
             .description("Bytes of the largest databases, in one replica")
             .register(registry);
+    Gauge.builder(PREFIX + "stored.limit.ratio", () -> storedLimitRatio)
+        .description("Greatest share of its limit that a database or role stores")
+        .register(registry);
   }
 
   /// Adds a sample of all tenants.
@@ -126,8 +133,8 @@ public final class TenantMetrics {
   public synchronized void setStored(
       @Nullable StoredBytes sizes, CatalogSnapshot catalog) {
     List<MultiGauge.Row<?>> rows = new ArrayList<>();
+    double rest = sizes == null ? Double.NaN : 0;
     if (sizes != null) {
-      long rest = 0;
       for (Map.Entry<Integer, Long> each :
           sizes.byDatabase().entrySet().stream()
               .sorted(Map.Entry.<Integer, Long>comparingByValue().reversed())
@@ -140,9 +147,21 @@ public final class TenantMetrics {
           rest += each.getValue();
         }
       }
-      rows.add(MultiGauge.Row.of(Tags.of("tenant", OTHER, "database", ""), rest));
     }
+    rows.add(MultiGauge.Row.of(Tags.of("tenant", OTHER, "database", ""), rest));
     stored.register(rows, true);
+    storedLimitRatio = sizes == null ? Double.NaN : greatestLimitRatio(sizes, catalog);
+  }
+
+  private static double greatestLimitRatio(StoredBytes sizes, CatalogSnapshot catalog) {
+    return Stream.of(sizes.byDatabase(), sizes.byOwner())
+        .flatMap(each -> each.entrySet().stream())
+        .mapToDouble(each -> {
+          long limit = Limits.of(catalog.find(each.getKey())).get(Limit.STORED_BYTES);
+          return limit == Limit.NONE ? 0 : (double) each.getValue() / Math.max(1, limit);
+        })
+        .max()
+        .orElse(0);
   }
 
   /// Returns null if the tenant's database or role does not exist.

@@ -6,6 +6,7 @@ import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.cli.Run;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.KeyRange;
 import io.halcyon.client.Scan;
@@ -88,6 +89,10 @@ class UsageIT {
 
   private static String usage(String role, String columns) {
     return "select %s from halcyon_stat_usage where usename = '%s'".formatted(columns, role);
+  }
+
+  private static String doctor() {
+    return Run.halcyon(List.of("doctor", "--router=" + cluster.routerAddress())).out();
   }
 
   private static void cancel(String role) throws SQLException {
@@ -226,14 +231,31 @@ class UsageIT {
             "doctor names the tenant",
             PATIENCE,
             () ->
-                halcyon(cluster.routerAddress(), "doctor")
-                    .out()
+                doctor()
                     .contains("role noisy in database noisy: causes"));
       } finally {
         cancel("noisy");
       }
     }
     awaitRows(admin, usage("noisy", "statements, failed, running"), "24|24|0");
+  }
+
+  @Test
+  void doctorAndAMetricShowATenantAtItsLimits() throws Exception {
+    tenant("tight").update("create table t as select i, md5(i::text) from generate_series(1, 2000) i");
+    run(
+        admin,
+        "alter database tight set halcyon.max_stored_bytes = '8kB'",
+        "alter role tight set halcyon.max_objects = 1",
+        "alter role tight set halcyon.max_memory = '1GB'");
+
+    assertThat(Eventually.matches("doctor", PATIENCE, UsageIT::doctor, out -> out.contains("database tight")))
+        .containsPattern("database tight: uses \\d{3,}% of its halcyon.max_stored_bytes \\(8kB\\)")
+        .containsPattern("role tight: uses \\d00% of its halcyon.max_objects")
+        .doesNotContain("max_memory");
+    Eventually.holds(
+        "the metric",
+        () -> PrometheusText.of(cluster.routerHttpAddress()).value("halcyon_router_tenant_stored_limit_ratio") > 1);
   }
 
   @Test
