@@ -18,6 +18,8 @@ import io.halcyon.router.txn.TransactionMetadata;
 import io.halcyon.router.txn.Transactions;
 import io.halcyon.router.txn.shard.TxnShardClient;
 import io.halcyon.rpc.trace.TraceSpan;
+import io.halcyon.sql.monitor.TenantUsage;
+import io.halcyon.sql.statement.CurrentTenant;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.CoordinatorConfig;
 import io.halcyon.txn.record.Key;
@@ -80,7 +82,10 @@ public final class ProgramExecutor {
     Failure limited = guard.checkRateLimit();
     Failure early = limited == null ? dispatcher.checkWriteBacklog(bytes) : limited;
     Failure refused = early == null ? admission.admit(bytes) : early;
+    TenantUsage usage = guard.usage();
+    long startNanos = shards.nowNanos();
     if (refused != null) {
+      usage.called(0, false);
       reply.onFailure(refused);
       return () -> {};
     }
@@ -94,12 +99,15 @@ public final class ProgramExecutor {
           @Override
           public void onResponse(OneShotResponse response) {
             admission.release(bytes);
+            usage.called(shards.nowNanos() - startNanos, true);
+            KeyCounts.charge(usage, request, response);
             reply.onResponse(response);
           }
 
           @Override
           public void onFailure(Failure failure) {
             admission.release(bytes);
+            usage.called(shards.nowNanos() - startNanos, false);
             reply.onFailure(failure);
           }
         };
@@ -128,7 +136,11 @@ public final class ProgramExecutor {
           () -> TxnKeyAccesses.of(request.getStepsList()),
           () ->
               shards.whenRingAvailable(
-                  () -> later.begun(begin(program, id, millis, metadata, released)),
+                  () -> {
+                    try (var _ = CurrentTenant.enter(guard.tenant())) {
+                      later.begun(begin(program, id, millis, metadata, released));
+                    }
+                  },
                   released::onFailure),
           released::onFailure);
       return later;
