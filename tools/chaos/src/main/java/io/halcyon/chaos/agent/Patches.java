@@ -102,7 +102,7 @@ final class Patches implements ClassFileTransformer {
           add(
               "io/halcyon/sql/catalog/store/LeaseStore",
               new Replacement(Patches::returnEmptyList),
-              "leases");
+              "leasesReadingVersion");
       case PACE ->
           add(
               "io/halcyon/node/system/SlowNodes",

@@ -247,6 +247,19 @@ public final class CatalogEdit {
     return AffectedTables.between(stored(base), stored(snapshot()));
   }
 
+  /// Returns the classes of databases that the commit of the edits must fence.
+  ///
+  /// @param affected the result of {@link #affected}, whose tables get new versions
+  public DatabaseClasses classes(AffectedTables affected) {
+    CatalogSnapshot before = stored(base);
+    CatalogSnapshot after = stored(snapshot());
+    DatabaseClasses classes = DatabaseClasses.changedBetween(before, after);
+    for (int table : affected.tables()) {
+      classes = classes.union(DatabaseClasses.ofObject(table, before, after));
+    }
+    return classes;
+  }
+
   /// Writes the edits.
   ///
   /// @param locked selects the tables that the transaction has locked against readers

@@ -20,12 +20,12 @@ import java.util.stream.IntStream;
 /// Stores catalog leases, fences against them, and the keys of table metadata locks next to the
 /// catalog, on its shard.
 ///
-/// Keys: `table 1 | index 4 | holder (8)` holds the timestamp until which the holder may use the
-/// catalog version that it read when it wrote the lease, and then its length in milliseconds if
-/// that catalog has cached tables. `table 1 | index 5 | change (8)` holds the timestamp until which
-/// no lease may be taken. Expired entries have no effect. `table 1 | index 6 | table (4)` is the
-/// metadata lock, which DDL on the table and the table's users lock but never write. The negated
-/// table id is the writers' lock. Stateless.
+/// Keys: `table 1 | index 4 | holder (8)` is a lease, and `table 1 | index 5 | change (8)` a fence.
+/// Both hold `until (8) | timed milliseconds (8) | classes (8)`; see {@link ExpiringEntry}. The
+/// value ends early if the rest is 0 and all classes, which is how earlier releases stored them.
+/// Expired entries have no effect. `table 1 | index 6 | table (4)` is the metadata lock, which DDL
+/// on the table and the table's users lock but never write. The negated table id is the writers'
+/// lock. Stateless.
 public final class LeaseStore {
 
   private LeaseStore() {}
@@ -35,7 +35,11 @@ public final class LeaseStore {
   /// @param until the last timestamp at which it is valid
   /// @param timedMillis for how long after its request the holder of a lease reads cached tables
   ///   without a timestamp; 0 if it reads none
-  public record ExpiringEntry(byte[] key, long until, long timedMillis) {}
+  /// @param classes those that the holder may use, or that no holder may begin to use
+  public record ExpiringEntry(byte[] key, long until, long timedMillis, DatabaseClasses classes) {}
+
+  /// The leases or the fences of a snapshot, including expired ones, and its catalog version.
+  public record VersionedEntries(long version, List<ExpiringEntry> entries) {}
 
   /// Returns all leases, including expired ones.
   public static List<ExpiringEntry> leases(StorageReads transaction) {
@@ -45,20 +49,7 @@ public final class LeaseStore {
   /// Like {@link #leases}, and reads the catalog version in the same request. A change of the
   /// catalog therefore commits above the transaction's snapshot.
   public static List<ExpiringEntry> leasesReadingVersion(StorageReads transaction) {
-    List<KeyRange> ranges =
-        Lists.map(
-            List.of(CatalogIndex.VERSION, CatalogIndex.LEASES),
-            index -> PrefixScan.range(index.key().toBytes()));
-    List<RangePart> parts =
-        transaction.scanAll(new RangesRequest(ranges, PrefixScan.PAGE, PrefixScan.PAGE + 1, false));
-    if (Lists.any(parts, part -> part.rest() != null || part.keys().size() >= PrefixScan.PAGE)) {
-      var _ = CatalogStore.version(transaction);
-      return leases(transaction);
-    }
-    RangePart leases = parts.getLast();
-    return IntStream.range(0, leases.keys().size())
-        .mapToObj(i -> parse(leases.keys().get(i), leases.values().get(i)))
-        .toList();
+    return withVersion(transaction, CatalogIndex.LEASES).entries();
   }
 
   /// Returns all fences, including expired ones.
@@ -66,22 +57,52 @@ public final class LeaseStore {
     return all(transaction, CatalogIndex.FENCES);
   }
 
+  /// Like {@link #fences}, and reads the catalog version in the same request.
+  public static VersionedEntries fencesWithVersion(StorageReads transaction) {
+    return withVersion(transaction, CatalogIndex.FENCES);
+  }
+
+  private static VersionedEntries withVersion(StorageReads transaction, CatalogIndex index) {
+    List<KeyRange> ranges =
+        Lists.map(
+            List.of(CatalogIndex.VERSION, index), each -> PrefixScan.range(each.key().toBytes()));
+    List<RangePart> parts =
+        transaction.scanAll(new RangesRequest(ranges, PrefixScan.PAGE, PrefixScan.PAGE + 1, false));
+    if (Lists.any(parts, part -> part.rest() != null || part.keys().size() >= PrefixScan.PAGE)) {
+      return new VersionedEntries(CatalogStore.version(transaction), all(transaction, index));
+    }
+    List<byte[]> version = parts.getFirst().values();
+    RangePart entries = parts.getLast();
+    return new VersionedEntries(
+        version.isEmpty() ? 0 : ByteBuffer.wrap(version.getFirst()).getLong(),
+        IntStream.range(0, entries.keys().size())
+            .mapToObj(i -> parse(entries.keys().get(i), entries.values().get(i)))
+            .toList());
+  }
+
   /// @param timedMillis see {@link ExpiringEntry}
   public static void putLease(
-      StorageWrites transaction, long holder, long until, long timedMillis) {
-    transaction.put(
-        key(CatalogIndex.LEASES, holder),
-        timedMillis == 0
-            ? value(until)
-            : ByteBuffer.allocate(2 * Long.BYTES).putLong(until).putLong(timedMillis).array());
+      StorageWrites transaction,
+      long holder,
+      long until,
+      long timedMillis,
+      DatabaseClasses classes) {
+    transaction.put(key(CatalogIndex.LEASES, holder), value(until, timedMillis, classes));
   }
 
   public static void removeLease(StorageWrites transaction, long holder) {
     transaction.delete(key(CatalogIndex.LEASES, holder));
   }
 
-  public static void putFence(StorageWrites transaction, long change, long until) {
-    transaction.put(key(CatalogIndex.FENCES, change), value(until));
+  /// Reads a fence with validation. A write whose outcome was unknown can then not replace a later
+  /// one, which may last longer or have more classes.
+  public static void validateFence(StorageReads transaction, long change) {
+    var _ = transaction.getValidated(key(CatalogIndex.FENCES, change));
+  }
+
+  public static void putFence(
+      StorageWrites transaction, long change, long until, DatabaseClasses classes) {
+    transaction.put(key(CatalogIndex.FENCES, change), value(until, 0, classes));
   }
 
   /// Only its owner writes a fence, so the deletion needs no conflict check.
@@ -124,14 +145,21 @@ public final class LeaseStore {
 
   private static ExpiringEntry parse(byte[] key, byte[] value) {
     ByteBuffer fields = ByteBuffer.wrap(value);
-    return new ExpiringEntry(key, fields.getLong(), fields.hasRemaining() ? fields.getLong() : 0);
+    return new ExpiringEntry(
+        key,
+        fields.getLong(),
+        fields.hasRemaining() ? fields.getLong() : 0,
+        fields.hasRemaining() ? new DatabaseClasses(fields.getLong()) : DatabaseClasses.ALL);
   }
 
   private static byte[] key(CatalogIndex index, long id) {
     return index.key().appendInt8(id, KeyOrder.ASC_NULLS_LAST).distributedBy(0, 0).toBytes();
   }
 
-  private static byte[] value(long until) {
-    return ByteBuffer.allocate(Long.BYTES).putLong(until).array();
+  private static byte[] value(long until, long timedMillis, DatabaseClasses classes) {
+    ByteBuffer all = ByteBuffer.allocate(3 * Long.BYTES);
+    all.putLong(until).putLong(timedMillis).putLong(classes.mask());
+    int fields = !classes.equals(DatabaseClasses.ALL) ? 3 : timedMillis != 0 ? 2 : 1;
+    return Arrays.copyOf(all.array(), fields * Long.BYTES);
   }
 }

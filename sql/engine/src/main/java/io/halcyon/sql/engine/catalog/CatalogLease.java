@@ -1,5 +1,7 @@
 package io.halcyon.sql.engine.catalog;
 
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.store.DatabaseClasses;
 import io.halcyon.sql.engine.lock.SharedMetadataLocks;
 import java.util.List;
 import java.util.Set;
@@ -7,13 +9,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
-/// A guarantee that the catalog stays at one version up to a timestamp. Transactions that read and
-/// commit at or below that timestamp need not read the version.
+/// A guarantee that the databases of one class see no change of a catalog version up to a timestamp.
+/// Their transactions that read and commit at or below that timestamp need not read the version.
+/// For the objects in other databases, the version may be arbitrarily old.
 ///
 /// Thread-safe and free of monitors, because every statement uses it. {@link CatalogLeases} orders
 /// the calls of `extend`, `close` and `revoke`. Users register before they check a flag, and the
 /// owner sets the flag before it looks for users, so at least one side sees the other.
 public final class CatalogLease {
+  private final int databaseClass;
   private final LayoutCache layouts;
   private final long since;
   private final Set<SharedMetadataLocks> userLocks = ConcurrentHashMap.newKeySet();
@@ -24,13 +28,17 @@ public final class CatalogLease {
   private volatile boolean revoked;
   private volatile long returnedAt;
 
-  /// @param readAt the timestamp at which the version was read
+  /// One renewal, which the leases of all classes share.
+  ///
+  /// @param newest the catalog at `readAt`
   /// @param expiry the last timestamp that the lease covers
   /// @param takenNanos the local time just before the lease was requested
-  record Term(long readAt, long expiry, long takenNanos) {}
+  /// @param lengthNanos the local time from then until the expiry
+  record Term(LayoutCache newest, long readAt, long expiry, long takenNanos, long lengthNanos) {}
 
-  CatalogLease(LayoutCache layouts, Term term) {
-    this.layouts = layouts;
+  CatalogLease(int databaseClass, Term term) {
+    this.databaseClass = databaseClass;
+    this.layouts = term.newest();
     this.since = term.readAt();
     this.term = term;
   }
@@ -41,6 +49,22 @@ public final class CatalogLease {
 
   public long version() {
     return layouts.snapshot().version();
+  }
+
+  int databaseClass() {
+    return databaseClass;
+  }
+
+  /// Returns the catalog of the last renewal. It differs from {@link #layouts} only in other
+  /// classes.
+  public LayoutCache newest() {
+    return term.newest();
+  }
+
+  /// Returns whether another catalog differs from the leased one only in other classes.
+  public boolean agreesWith(CatalogSnapshot other) {
+    return other.version() == version()
+        || !DatabaseClasses.changedBetween(newest().snapshot(), other).contains(databaseClass);
   }
 
   /// Returns the earliest timestamp at which the version is known to be current.

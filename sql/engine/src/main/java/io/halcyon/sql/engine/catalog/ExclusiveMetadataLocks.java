@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.catalog;
 
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.catalog.store.DatabaseClasses;
 import io.halcyon.sql.storage.Storage;
 import java.time.Duration;
 import java.util.List;
@@ -15,6 +16,7 @@ public final class ExclusiveMetadataLocks implements AutoCloseable {
   private final CatalogLeases leases;
   private final PhysicalClock clock;
   private final BooleanSupplier locking;
+  private final int database;
   private @Nullable SchemaChangeBarrier barrier;
 
   /// Set if the locks were taken to escalate a retry: the time by which the transaction should be
@@ -23,7 +25,12 @@ public final class ExclusiveMetadataLocks implements AutoCloseable {
 
   /// @param locking whether the transaction is waiting for row locks; called by any thread
   public ExclusiveMetadataLocks(
-      Storage storage, CatalogLeases leases, PhysicalClock clock, BooleanSupplier locking) {
+      Storage storage,
+      CatalogLeases leases,
+      PhysicalClock clock,
+      BooleanSupplier locking,
+      int database) {
+    this.database = database;
     this.storage = storage;
     this.leases = leases;
     this.clock = clock;
@@ -32,7 +39,9 @@ public final class ExclusiveMetadataLocks implements AutoCloseable {
 
   public SchemaChangeBarrier barrier() {
     if (barrier == null) {
-      barrier = new SchemaChangeBarrier(storage, leases, clock, this::mayBeDeadlocked);
+      barrier =
+          new SchemaChangeBarrier(
+              storage, leases, clock, this::mayBeDeadlocked, DatabaseClasses.ofDatabase(database));
     }
     return barrier;
   }

@@ -1,15 +1,9 @@
 package io.halcyon.sql.engine.catalog;
 
-import io.halcyon.core.failure.Failure;
-import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
-import io.halcyon.core.load.Backoff;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.bound.LockStrength;
-import io.halcyon.sql.catalog.store.CatalogStore;
-import io.halcyon.sql.catalog.store.LeaseStore;
+import io.halcyon.sql.catalog.store.DatabaseClasses;
 import io.halcyon.sql.engine.lock.DeadlockWatch;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.lock.MetadataLocks;
@@ -27,34 +21,22 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Keeps other transactions from conflicting with a schema change (docs/adr/0016, 0048).
 ///
-/// First a fence is stored, so that no process acquires a catalog lease. Then this process releases
-/// its own lease, and waits until all other leases are released or expired. It observes that in a
-/// snapshot `s`, which also reads the catalog version. The DDL writes the version, so it commits
-/// above `s` (T1), and above everything done under any lease. It must commit before the fence
-/// expires.
-///
+/// First a {@link CatalogFence} ends the catalog leases of the databases that the change concerns.
 /// Without leases, transactions hold shared metadata locks on the tables that they use. The DDL
 /// locks the affected tables exclusively: it waits for the current holders, and new transactions
 /// wait for it, instead of one aborting the other.
 ///
 /// Owned by the session's thread. A separate thread renews the fence.
 public final class SchemaChangeBarrier implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(SchemaChangeBarrier.class);
-  private static final long FENCE_MILLIS = 10_000;
-  private static final Backoff POLLING = new Backoff(Duration.ofMillis(1), Duration.ofMillis(50));
   private static final Duration TICK = Duration.ofSeconds(1);
   private static final int TICKS_OF_RENEWAL = 3;
+  private static final Duration BACKOFF_POLL = Duration.ofMillis(50);
 
   /// The longest time for which a fence is renewed.
   private static final Duration RENEWAL_TIME_MAX = Duration.ofHours(1);
-
-  /// The longest extension of a fence for a slow commit.
-  private static final Duration COMMIT_MAX = Duration.ofMinutes(10);
 
   /// For how many ticks the DDL may wait for row locks while it holds exclusive metadata locks.
   private static final int TICKS_OF_LOCKING = 3;
@@ -68,81 +50,63 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   private static final int BACKOFF_FACTOR = 4;
 
   private final Storage storage;
-
-  private final CatalogLeases leases;
+  private final CatalogFence fence;
   private final PhysicalClock clock;
   private final BooleanSupplier locking;
   private final LeaseRenewer renewer = new LeaseRenewer();
   private final Set<Integer> lockedIds = new HashSet<>();
   private final TableUses tableUses;
-  private final TimedLeases timedLeases;
   // The requests that were granted or given up on, in order.
   private final List<Request> requests = new ArrayList<>();
   private boolean gaveUp;
   private boolean renewing;
   // For how many consecutive ticks the DDL has waited for a row. Owned by the renewer.
   private int lockingTicks;
-  private long notAfter;
-  private boolean commitAmbiguous;
 
   // Locks that are held until the end, even while the DDL waits for a row.
   private final List<MetadataLocks> strictLocks = new ArrayList<>();
 
-  // The remaining fields are guarded by this. `fence` is the stored expiry; 0 if no fence is
-  // stored.
+  // These two are guarded by this.
   private final List<MetadataLocks> exclusiveLocks = new ArrayList<>();
   private final List<MetadataLocks> sharedLocks = new ArrayList<>();
-  private long fence;
-  private long fenceId;
-  private boolean renewalSuspended;
 
   /// @param holders those of the granted locks that may be released early
   private record Request(List<Integer> lockIds, List<MetadataLocks> holders, boolean strict) {}
 
-  /// @param locking whether the DDL's transaction may be waiting for a lock, or is overdue
-  ///   (docs/internals/two-phase-commit.md#contention); called by any thread
+  /// Creates a barrier for a change that may concern all databases.
   public SchemaChangeBarrier(
       Storage storage, CatalogLeases leases, PhysicalClock clock, BooleanSupplier locking) {
+    this(storage, leases, clock, locking, DatabaseClasses.ALL);
+  }
+
+  /// @param locking whether the DDL's transaction may be waiting for a lock, or is overdue
+  ///   (docs/internals/two-phase-commit.md#contention); called by any thread
+  /// @param classes those of the tables that it will lock
+  public SchemaChangeBarrier(
+      Storage storage,
+      CatalogLeases leases,
+      PhysicalClock clock,
+      BooleanSupplier locking,
+      DatabaseClasses classes) {
     this.storage = storage;
     this.tableUses = storage.tableUses();
-    this.timedLeases = new TimedLeases(storage, clock);
-    this.leases = leases;
+    this.fence = new CatalogFence(storage, leases, clock, classes);
     this.clock = clock;
     this.locking = locking;
   }
 
-  /// Raises the fence unless enough of it is left, and returns when no catalog lease is valid. Call
-  /// {@link #close} after the commit.
-  ///
-  /// @param age the age of the DDL's transaction; a long transaction takes long to commit
+  /// See {@link CatalogFence#cover}.
+  public boolean cover(DatabaseClasses classes) {
+    return fence.cover(classes);
+  }
+
+  /// See {@link CatalogFence#raiseAndAwaitLeases}. Call {@link #close} after the commit.
   public void fenceAndAwaitLeases(Duration age) {
-    long ticks =
-        HlcTimestamp.packMillis(FENCE_MILLIS + Math.min(2 * age.toMillis(), COMMIT_MAX.toMillis()));
-    long raised = storedOrNewFence(ticks);
     if (!renewing) {
       renewing = true;
       renewer.start("sql-schema-change", TICK, this::onTick);
     }
-    leases.releaseForDdl();
-    int polls = 0;
-    long at = timestampWithoutLeases();
-    // If most of the fence is used up, raise it again. The next poll sees any lease acquired after
-    // the old fence expired.
-    while (at == 0 || raised - at < ticks / 2) {
-      if (at == 0) {
-        try (WaitTimer timer = storage.waitTimer()) {
-          timer.waiting();
-          LockWaitTimeout.sleep(POLLING.delay(polls++));
-        }
-      } else {
-        raised = raiseFence(ticks);
-      }
-      at = timestampWithoutLeases();
-    }
-    // Later renewals do not extend this bound, because nothing checks whether a lease was acquired
-    // just before one.
-    notAfter = raised;
-    timedLeases.removeEnded();
+    fence.raiseAndAwaitLeases(age);
   }
 
   /// Returns whether exclusive locks were acquired or given up on. A table's lock also covers its
@@ -252,7 +216,7 @@ public final class SchemaChangeBarrier implements AutoCloseable {
         gaveUp |= !locked;
         return;
       }
-      removeFence();
+      fence.remove();
       policy.onBackOff().run();
       backOff(request.lockIds(), waitAtMost(span.multipliedBy(BACKOFF_FACTOR), waiting));
       span = span.compareTo(TRY_MAX) < 0 ? span.multipliedBy(2) : span;
@@ -324,77 +288,21 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   private void backOff(List<Integer> tables, BooleanSupplier keepWaiting) {
     List<Integer> busy = tables;
     while (!busy.isEmpty() && keepWaiting.getAsBoolean()) {
-      LockWaitTimeout.sleep(POLLING.max());
+      LockWaitTimeout.sleep(BACKOFF_POLL);
       try (MetadataLocks probe = new MetadataLocks(storage, LockStrength.UPDATE)) {
         busy = probe.acquireAvailable(busy);
       }
     }
   }
 
-  /// Commits the DDL before its fence expires, and returns the timestamp. After an ambiguous commit
-  /// the fence is left to expire, because a lease acquired in the meantime would miss the DDL.
-  ///
-  /// @param bound a further upper bound for the commit timestamp
+  /// See {@link CatalogFence#commit}.
   public long commit(TransactionLifecycle change, long bound) {
-    try {
-      return change.commit(Math.min(notAfter, bound));
-    } catch (HalcyonException e) {
-      commitAmbiguous = e.failure() instanceof Failure.Ambiguous;
-      throw e;
-    }
+    return fence.commit(change, bound);
   }
 
-  /// Like {@link #commit}, and removes the fence in the same commit. A router thus sees either the
-  /// fence or the new catalog.
-  ///
-  /// @param change must not have `SNAPSHOT` isolation, under which it could not delete a key that
-  ///   is newer than its snapshot
+  /// See {@link CatalogFence#commitAndRemove}.
   public long commitAndRemoveFence(StorageTransaction change, long bound) {
-    // A renewal would wait for the commit, and could not extend its bound.
-    long id = suspendRenewal();
-    boolean committed = false;
-    try {
-      LeaseStore.removeFence(change, id);
-      long at = commit(change, bound);
-      committed = true;
-      return at;
-    } finally {
-      resumeRenewal(committed);
-    }
-  }
-
-  private synchronized long suspendRenewal() {
-    renewalSuspended = true;
-    return fenceId;
-  }
-
-  private synchronized void resumeRenewal(boolean fenceRemoved) {
-    renewalSuspended = false;
-    if (fenceRemoved) {
-      fence = 0;
-    }
-  }
-
-  /// Each new fence has its own key, so that a late removal of an earlier one cannot affect it.
-  private synchronized long storedOrNewFence(long ticks) {
-    if (fence != 0) {
-      return fence;
-    }
-    fenceId = Randomness.identity();
-    return raiseFence(ticks);
-  }
-
-  private synchronized long raiseFence(long ticks) {
-    long id = fenceId;
-    long before = fence;
-    fence =
-        storage.transact(transaction -> {
-          var _ = CatalogStore.peekVersion(transaction);
-          long until = Math.max(before, transaction.readTimestamp() + ticks);
-          LeaseStore.putFence(transaction, id, until);
-          return until;
-        });
-    return fence;
+    return fence.commitAndRemove(change, bound);
   }
 
   /// Renews the fence, without which writers would acquire leases and bypass the metadata locks.
@@ -410,15 +318,9 @@ public final class SchemaChangeBarrier implements AutoCloseable {
       releaseLocks();
     }
     if (tick % TICKS_OF_RENEWAL == 0) {
-      renew();
+      fence.renew();
     }
     return true;
-  }
-
-  private synchronized void renew() {
-    if (fence != 0 && !renewalSuspended) {
-      var _ = raiseFence(HlcTimestamp.packMillis(FENCE_MILLIS));
-    }
   }
 
   private synchronized void releaseSharedLocks() {
@@ -433,17 +335,6 @@ public final class SchemaChangeBarrier implements AutoCloseable {
     tableUses.remove(this);
   }
 
-  /// Returns the timestamp of a snapshot in which no lease is valid; 0 if one still is.
-  private long timestampWithoutLeases() {
-    return storage.readSnapshot(transaction -> {
-      List<LeaseStore.ExpiringEntry> stored = LeaseStore.leasesReadingVersion(transaction);
-      boolean held =
-          timedLeases.anyMayBeInUse(stored)
-              || Lists.any(stored, lease -> lease.until() >= transaction.readTimestamp());
-      return held ? 0 : transaction.readTimestamp();
-    });
-  }
-
   /// Releases the metadata locks and removes the fence.
   @Override
   public void close() {
@@ -451,22 +342,6 @@ public final class SchemaChangeBarrier implements AutoCloseable {
     releaseLocks();
     strictLocks.forEach(tableUses::remove);
     strictLocks.forEach(MetadataLocks::close);
-    if (!commitAmbiguous) {
-      removeFence();
-    }
-  }
-
-  private synchronized void removeFence() {
-    if (fence == 0) {
-      return;
-    }
-    fence = 0;
-    long id = fenceId;
-    try {
-      storage.update(transaction -> LeaseStore.removeFence(transaction, id));
-    } catch (HalcyonException e) {
-      // The fence will expire.
-      log.atDebug().addKeyValue("problem", e.getMessage()).log("a fence was left behind");
-    }
+    fence.close();
   }
 }

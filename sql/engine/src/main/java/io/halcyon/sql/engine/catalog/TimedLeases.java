@@ -38,7 +38,8 @@ final class TimedLeases {
     this.clock = clock;
   }
 
-  /// @param leases all stored leases, including expired ones, as they were just read
+  /// @param leases the stored leases of the fenced classes, including expired ones, as they were
+  ///   just read
   boolean anyMayBeInUse(List<ExpiringEntry> leases) {
     long now = clock.monotonicNanos();
     Map<Term, Long> ends = new HashMap<>();

@@ -9,6 +9,7 @@ import io.halcyon.sql.catalog.Placement;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.catalog.store.CatalogStore;
+import io.halcyon.sql.catalog.store.DatabaseClasses;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobStore;
 import io.halcyon.sql.catalog.store.PendingMoves;
@@ -126,7 +127,7 @@ public final class MoveCutover {
   /// Brings the copy close to the present, and returns whether the writers had to be slowed.
   private boolean catchUp(JobLease lease, BackfillPlan plan, OnlineBackfill copy, Runnable save) {
     List<Integer> locks = CutoverStep.WRITERS.locks(plan.before().table(), plan.catalog());
-    try (WriterThrottle throttle = new WriterThrottle(storage, this::newBarrier, locks, pauseMax)) {
+    try (WriterThrottle throttle = new WriterThrottle(storage, () -> newBarrier(plan), locks, pauseMax)) {
       copy.catchUpWithin(
           stretchedPause().multipliedBy(2),
           gained -> {
@@ -140,8 +141,10 @@ public final class MoveCutover {
     }
   }
 
-  private SchemaChangeBarrier newBarrier() {
-    return new SchemaChangeBarrier(storage, leases, clock, () -> false);
+  private SchemaChangeBarrier newBarrier(BackfillPlan plan) {
+    int database = plan.catalog().databaseOf(plan.before().table());
+    return new SchemaChangeBarrier(
+        storage, leases, clock, () -> false, DatabaseClasses.ofDatabase(database));
   }
 
   private Duration stretchedPause() {
@@ -172,7 +175,7 @@ public final class MoveCutover {
   /// Returns what has prevented the commit; null if nothing has.
   private @Nullable String commit(
       JobLease lease, BackfillPlan plan, OnlineBackfill copy, CutoverStep step) {
-    try (SchemaChangeBarrier barrier = newBarrier()) {
+    try (SchemaChangeBarrier barrier = newBarrier(plan)) {
       barrier.fenceAndAwaitLeases(Duration.ZERO);
       if (!step.isLong()) {
         copy.catchUp();
@@ -220,6 +223,9 @@ public final class MoveCutover {
       int target = copy.completedIn(transaction, plan).storage();
       CatalogEdit edit = new CatalogEdit(catalog);
       edit.put(table.stored(target).copyOf(table).withLastMove(job.move()).next());
+      if (barrier.cover(edit.classes(edit.affected()))) {
+        barrier.fenceAndAwaitLeases(Duration.ZERO);
+      }
       edit.write(transaction, storage.clusterVersion(), _ -> true);
       StorageIdAllocator.publish(transaction, target);
       StorageIdAllocator.drop(transaction, table);

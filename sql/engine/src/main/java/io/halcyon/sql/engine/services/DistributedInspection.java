@@ -22,6 +22,7 @@ import io.halcyon.sql.catalog.store.SubscriptionStore;
 import io.halcyon.sql.context.SessionClock;
 import io.halcyon.sql.context.StorageInspection;
 import io.halcyon.sql.engine.schemachange.JobControl;
+import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.Storage;
 import java.util.List;
@@ -51,7 +52,9 @@ record DistributedInspection(
 
   @Override
   public @Nullable Long databaseBytes(Object which) {
-    CatalogSnapshot catalog = statement.view().snapshot();
+    EngineTransaction transaction = statement.transaction();
+    CatalogSnapshot catalog =
+        transaction == null ? statement.view().snapshot() : transaction.confirmedSnapshot();
     Descriptor found =
         which instanceof Long oid
             ? catalog.find(oid.intValue())

@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.transaction;
 
 import io.halcyon.sql.catalog.SchemaConflicts;
+import io.halcyon.sql.catalog.store.AffectedTables;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.StatisticsStore;
 import io.halcyon.sql.engine.catalog.ExclusiveMetadataLocks;
@@ -30,7 +31,10 @@ record CatalogCommit(
     storage.endSnapshot();
     DdlLocks locks = transaction.ddlLocks();
     var _ = locks.serializer().lock(catalog.edit().footprint(), transaction.timeout());
-    locks.lockToCommit(catalog.edit().affected());
+    AffectedTables affected = catalog.edit().affected();
+    // Before the locks, so that one fence serves both them and the commit.
+    var _ = exclusiveLocks.barrier().cover(catalog.edit().classes(affected));
+    locks.lockToCommit(affected);
     lockLatestVersion(Duration.ofNanos(resources.clock().monotonicNanos() - begunNanos));
     write();
     long createdMillis = resources.clock().millis();
@@ -52,7 +56,8 @@ record CatalogCommit(
     if (CatalogStore.lockVersion(transaction.storage()) != catalog.committed().version()) {
       catalog.advanceSnapshot();
       var _ = catalog.switchToLatest();
-      // The fence may have expired while other DDL committed.
+      // The edits may now affect more, and the fence may have expired while other DDL committed.
+      var _ = exclusiveLocks.barrier().cover(catalog.edit().classes(catalog.edit().affected()));
       exclusiveLocks.barrier().fenceAndAwaitLeases(age);
     }
   }

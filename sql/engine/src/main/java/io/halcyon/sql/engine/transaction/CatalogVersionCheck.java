@@ -56,7 +56,7 @@ public final class CatalogVersionCheck {
   }
 
   private void requireUnchanged() {
-    if (!storage.wasLeaseReturnedInTime() && switchToLatestCatalog.getAsBoolean()) {
+    if (!storage.wasLeasedCatalogCurrent() && switchToLatestCatalog.getAsBoolean()) {
       throw SchemaConflicts.changedMeanwhile();
     }
   }

@@ -474,10 +474,11 @@ public final class EngineTransaction implements DdlTransaction {
     return storage.readTimestamp();
   }
 
-  /// Returns the catalog, verified to be current, for callers that read nothing else.
+  /// Returns the catalog, verified to be current, for callers that read nothing else. Unlike {@link
+  /// #snapshot}, it is recent for other databases too.
   public CatalogSnapshot confirmedSnapshot() {
     catalogCheck.verifyIfUnconfirmed();
-    return snapshot();
+    return catalog.recentSnapshot();
   }
 
   /// Within DDL, runs reads that are validated only if the isolation level requires it.

@@ -45,6 +45,9 @@ final class SchemaBoundTransaction {
   private @Nullable CatalogLease lease;
   private LayoutCache latest;
 
+  /// Under a lease, the catalog that {@link #confirmLease} has read.
+  private @Nullable LayoutCache confirmed;
+
   /// Without a lease, the timestamp up to which `latest` is current.
   private long readUntil;
 
@@ -173,9 +176,45 @@ final class SchemaBoundTransaction {
     return lease != null && inner.readTimestamp() == 0 && !hasBlindWrites;
   }
 
-  /// See {@link CatalogLease#wasReturnedInTime}.
-  boolean wasLeaseReturnedInTime() {
-    return firstLease != null && firstLease.wasReturnedInTime();
+  /// Returns whether the catalog of the transaction's lease, if it had one, was current for its
+  /// database when it began: the lease {@linkplain CatalogLease#wasReturnedInTime was returned in
+  /// time}, or the latest known catalog differs only in other classes.
+  boolean wasLeasedCatalogCurrent() {
+    return firstLease != null
+        && (firstLease.wasReturnedInTime() || firstLease.agreesWith(latest.snapshot()));
+  }
+
+  /// Returns whether a catalog is that of the transaction's lease, and the latest known one differs
+  /// from it only in other classes.
+  boolean isBehindOnlyElsewhere(CatalogSnapshot seen) {
+    return isLeased(seen) && firstLease != null && firstLease.agreesWith(latest.snapshot());
+  }
+
+  /// Returns whether a catalog is that of the transaction's lease, which covers a timestamp.
+  boolean isLeasedAt(CatalogSnapshot seen, long timestamp) {
+    return isLeased(seen) && firstLease != null && timestamp <= firstLease.until();
+  }
+
+  private boolean isLeased(CatalogSnapshot seen) {
+    return firstLease != null && firstLease.version() == seen.version();
+  }
+
+  /// Returns whether the transaction holds a lease from whose catalog another differs only in other
+  /// classes.
+  boolean holdsLeaseAgreeingWith(CatalogSnapshot other) {
+    return lease != null && lease.agreesWith(other);
+  }
+
+  /// Returns the newest known catalog that differs from {@link #latest} only in other classes.
+  CatalogSnapshot newestEquivalent() {
+    if (lease == null) {
+      return latest.snapshot();
+    }
+    LayoutCache newest = lease.newest();
+    return (confirmed != null && confirmed.snapshot().version() > newest.snapshot().version()
+            ? confirmed
+            : newest.inDatabase(database))
+        .snapshot();
   }
 
   /// Reads the catalog version at the transaction's snapshot, and gives up the lease.
@@ -183,23 +222,31 @@ final class SchemaBoundTransaction {
   /// @throws io.halcyon.sql.error.SqlError 40001 if a table that the transaction has used has
   ///   changed
   void rereadCatalogVersion() {
-    readCatalogVersion();
+    adopt(readCatalog());
     replaceLeaseByLocks();
     cachedReads.afterRead(latest.snapshot());
   }
 
-  /// Like {@link #rereadCatalogVersion}, but keeps a lease that covers the snapshot.
+  /// Like {@link #rereadCatalogVersion}, but keeps a lease that covers the snapshot, and its
+  /// catalog, to which the session's plans are bound.
   void confirmLease() {
     var _ = fixPendingSnapshot();
-    readCatalogVersion();
-    if (readUntil > catalogValidUntil()) {
+    LayoutCache current = readCatalog();
+    if (lease != null && inner.readTimestamp() <= lease.until()) {
+      confirmed = current;
+      onSnapshot();
+    } else {
+      adopt(current);
       replaceLeaseByLocks();
     }
     cachedReads.afterRead(latest.snapshot());
   }
 
-  private void readCatalogVersion() {
-    LayoutCache current = catalogs.apply(inner).inDatabase(database);
+  private LayoutCache readCatalog() {
+    return catalogs.apply(inner).inDatabase(database);
+  }
+
+  private void adopt(LayoutCache current) {
     if (current.snapshot().version() != latest.snapshot().version()) {
       dependencies.requireUsable(latest.snapshot(), current.snapshot());
     }
@@ -394,7 +441,7 @@ final class SchemaBoundTransaction {
     } finally {
       if (held != null) {
         if (!outcomeKnown) {
-          leases.recordAmbiguousCommit(until);
+          leases.recordAmbiguousCommit(held, until);
         }
         held.endCommit();
       }

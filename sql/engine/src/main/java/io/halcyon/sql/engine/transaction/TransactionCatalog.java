@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.transaction;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.CatalogEdit;
@@ -12,6 +13,7 @@ import io.halcyon.sql.engine.catalog.LayoutCache;
 import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.sql.table.TableLayout;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +69,19 @@ public final class TransactionCatalog {
   /// Like {@link #committed}, with the edits.
   CatalogSnapshot snapshot() {
     return past == null ? edit.snapshot() : past.link(edit.snapshot());
+  }
+
+  /// Like {@link #snapshot}, but recent for the objects in other databases too, which a lease does
+  /// not cover. It is for reports, and not for binding.
+  CatalogSnapshot recentSnapshot() {
+    CatalogSnapshot newest = storage.newestEquivalent();
+    if (newest.version() == stored.version()
+        || !isLatest()
+        || edit.snapshot() != committed.snapshot()) {
+      return snapshot();
+    }
+    List<Descriptor> own = committed.snapshot().temporary();
+    return own.isEmpty() ? newest : newest.with(own, List.of());
   }
 
   CatalogEdit edit() {
@@ -168,14 +183,17 @@ public final class TransactionCatalog {
 
   /// Returns whether the catalog is still current in another snapshot, which has read something.
   public boolean isCurrentIn(StorageReads other) {
-    return CatalogStore.version(other) == stored.version();
+    return storage.isLeasedAt(stored, other.readTimestamp())
+        || CatalogStore.version(other) == stored.version();
   }
 
   /// Switches to the cluster's newest catalog if possible. Returns whether the catalog changed.
   public boolean refresh() {
-    if (past != null
-        || storage.statementStack().isSnapshotPinned()
-        || catalogs.current().version() == committed.snapshot().version()) {
+    if (past != null || storage.statementStack().isSnapshotPinned()) {
+      return false;
+    }
+    CatalogSnapshot current = catalogs.current();
+    if (current.version() == stored.version() || storage.holdsLeaseAgreeingWith(current)) {
       return false;
     }
     advanceSnapshot();
@@ -215,7 +233,10 @@ public final class TransactionCatalog {
     if (!ddlStarted) {
       boolean unconfirmed = storage.isLeaseUnconfirmed();
       storage.rereadCatalogVersion();
-      if (unconfirmed && !isLatest() && !storage.wasLeaseReturnedInTime()) {
+      if (!isLatest() && storage.isBehindOnlyElsewhere(stored)) {
+        // DDL on a role or a database looks into other databases.
+        var _ = switchToLatest();
+      } else if (unconfirmed && !isLatest() && !storage.wasLeasedCatalogCurrent()) {
         throw SchemaConflicts.changedMeanwhile();
       }
       ddlStarted = true;

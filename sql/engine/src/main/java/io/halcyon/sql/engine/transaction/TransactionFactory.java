@@ -154,7 +154,7 @@ public final class TransactionFactory {
     EngineTransaction begun = null;
     boolean current = false;
     try {
-      CatalogLease lease = leases.current();
+      CatalogLease lease = leases.current(database);
       long version =
           lease != null && lease.since() <= stored.readTimestamp()
               ? lease.version()
@@ -197,7 +197,7 @@ public final class TransactionFactory {
     Runnable rollback = stored::rollback;
     boolean begun = false;
     try {
-      CatalogLease lease = leased ? leases.enter() : null;
+      CatalogLease lease = leased ? leases.enter(database) : null;
       if (lease != null && lease.layouts().snapshot().find(database) == null) {
         // The lease may have expired unnoticed, and the database may have been created since.
         lease.leave(sharedLocks);
@@ -221,7 +221,7 @@ public final class TransactionFactory {
               options,
               temporary,
               timeout,
-              new ExclusiveMetadataLocks(storage, leases, clock, bound::mayBeWaitingForLock),
+              new ExclusiveMetadataLocks(storage, leases, clock, bound::mayBeWaitingForLock, database),
               resources);
 
       begun = true;

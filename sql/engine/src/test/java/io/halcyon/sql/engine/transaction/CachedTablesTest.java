@@ -11,6 +11,7 @@ import io.halcyon.core.testing.Eventually;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.CatalogStore;
+import io.halcyon.sql.catalog.store.DatabaseClasses;
 import io.halcyon.sql.catalog.store.LeaseStore;
 import io.halcyon.sql.catalog.store.ReadVersions;
 import io.halcyon.sql.context.SessionContext;
@@ -105,7 +106,7 @@ class CachedTablesTest {
     Eventually.holds(
         "a lease and the rows",
         () -> {
-          CatalogLease lease = leases.enter();
+          CatalogLease lease = leases.enter(DatabaseDescriptor.FIRST_ID);
           if (lease != null) {
             lease.leave(sharedLocks);
           }
@@ -158,7 +159,7 @@ class CachedTablesTest {
             CachedTablesTest::layouts,
             sharedLocks,
             new ReadVersions(storage),
-            Objects.requireNonNull(leases.enter()));
+            Objects.requireNonNull(leases.enter(DatabaseDescriptor.FIRST_ID)));
     var checked = new CheckedStorage(stored, schema);
     return new Reader(checked, new CachedTable(table, checked, schema, (_, _, _) -> {}));
   }
@@ -229,7 +230,7 @@ class CachedTablesTest {
 
   /// Returns a timestamp between the two.
   private long returnLeaseAndDelete() {
-    leases.releaseForDdl();
+    leases.releaseForDdl(DatabaseClasses.ALL);
     Eventually.holds(
         "the lease's return", () -> storage.readSnapshot(LeaseStore::leases).isEmpty());
     long between = storage.now;
@@ -264,7 +265,7 @@ class CachedTablesTest {
     Reader open = beginReading(small);
     assertThat(requestsOfScan(open, small)).isZero();
     open.transaction().rollback();
-    leases.releaseForDdl();
+    leases.releaseForDdl(DatabaseClasses.ALL);
 
     sql.run("insert into t select generate_series(3, 6000)");
     sql.run("create table later (id int primary key) with (cached)");

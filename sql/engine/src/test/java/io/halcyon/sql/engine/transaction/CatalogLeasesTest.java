@@ -11,6 +11,7 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.store.CatalogStore;
+import io.halcyon.sql.catalog.store.DatabaseClasses;
 import io.halcyon.sql.catalog.store.LeaseStore;
 import io.halcyon.sql.catalog.store.ReadVersions;
 import io.halcyon.sql.context.SessionContext;
@@ -34,7 +35,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,14 +47,13 @@ class CatalogLeasesTest {
 
   private final InMemoryStorage storage = new InMemoryStorage();
   private final AtomicLong nanos = new AtomicLong();
-  private final AtomicInteger acquisitions = new AtomicInteger();
   private final TableCache tables =
       new TableCache(
           storage,
           new ProcessMemory(1 << 20, 1 << 20, new SpillSpace(SpillSpace.systemDirectory(), 0)),
           new Clock());
   private final CatalogLeases leases =
-      new CatalogLeases(storage, this::countedLayouts, tables, LENGTH, new Clock());
+      new CatalogLeases(storage, CatalogLeasesTest::layouts, tables, LENGTH, new Clock());
   private final SharedMetadataLocks sharedLocks = new SharedMetadataLocks(storage);
   private final Semaphore asked = new Semaphore(0);
   private final Semaphore answered = new Semaphore(0);
@@ -82,11 +81,6 @@ class CatalogLeasesTest {
     return new LayoutCache(CatalogStore.load(transaction), SessionContext.FOR_TEXTS);
   }
 
-  private LayoutCache countedLayouts(StorageTransaction transaction) {
-    acquisitions.incrementAndGet();
-    return layouts(transaction);
-  }
-
   @BeforeEach
   void takeLease() {
     EngineRunner sql = new EngineRunner(storage);
@@ -103,7 +97,7 @@ class CatalogLeasesTest {
   }
 
   private boolean isLeased() {
-    CatalogLease lease = leases.enter();
+    CatalogLease lease = leases.enter(DatabaseDescriptor.FIRST_ID);
     if (lease != null) {
       lease.leave(sharedLocks);
     }
@@ -141,7 +135,7 @@ class CatalogLeasesTest {
         CatalogLeasesTest::layouts,
         sharedLocks,
         new ReadVersions(storage),
-        Objects.requireNonNull(leases.enter()));
+        Objects.requireNonNull(leases.enter(DatabaseDescriptor.FIRST_ID)));
   }
 
   @Test
@@ -158,7 +152,7 @@ class CatalogLeasesTest {
 
   @Test
   void aProcessThatLacksCpuTakesALongerLeaseWhoseExpiryNeverGoesBack() {
-    CatalogLease lease = Objects.requireNonNull(leases.enter());
+    CatalogLease lease = Objects.requireNonNull(leases.enter(DatabaseDescriptor.FIRST_ID));
     long first = lease.until();
     slowdown = 10;
     pass(1_001);
@@ -167,20 +161,20 @@ class CatalogLeasesTest {
     assertThat(HlcTimestamp.millisOf(stretched - first)).isGreaterThan(54_000);
 
     slowdown = 1;
-    int before = acquisitions.get();
+    int before = storage.commits.get();
     pass(30_000);
-    Eventually.holds("a renewal", () -> isLeased() && acquisitions.get() > before);
-    int renewed = acquisitions.get();
+    Eventually.holds("a renewal", () -> isLeased() && storage.commits.get() > before);
+    int renewed = storage.commits.get();
     // The next renewal begins only after that one has ended.
     pass(11_000);
-    Eventually.holds("a renewal", () -> isLeased() && acquisitions.get() > renewed);
+    Eventually.holds("a renewal", () -> isLeased() && storage.commits.get() > renewed);
 
     assertThat(lease.until()).isEqualTo(stretched);
   }
 
   @Test
   void aFailedRenewalIsRepeatedBeforeTheLeaseExpires() {
-    CatalogLease lease = Objects.requireNonNull(leases.enter());
+    CatalogLease lease = Objects.requireNonNull(leases.enter(DatabaseDescriptor.FIRST_ID));
     long until = lease.until();
     storage.committing =
         _ -> {
@@ -216,7 +210,7 @@ class CatalogLeasesTest {
                 List.of(table), new LockWaitTimeout(SystemClock.INSTANCE, () -> false, 0), false))
         .isFalse();
 
-    leases.releaseForDdl();
+    leases.releaseForDdl(DatabaseClasses.ALL);
     Eventually.holds("the lease is returned", this::isReturned);
 
     assertThat(sharedLocks.register(List.of(table))).as("has unlocked tables").isFalse();
@@ -253,7 +247,7 @@ class CatalogLeasesTest {
     Thread commit = Thread.startVirtualThread(writer::commit);
     asked.acquire();
 
-    leases.releaseForDdl();
+    leases.releaseForDdl(DatabaseClasses.ALL);
     Eventually.holds("the lease ends", () -> !idle.hasValidLease());
 
     assertThat(commit.join(Duration.ofMillis(200))).isFalse();
