@@ -6,6 +6,7 @@ import io.halcyon.bench.everyday.EverydayCommand;
 import io.halcyon.bench.isolation.IsolationCommand;
 import io.halcyon.bench.scaleout.ScaleOutCommand;
 import io.halcyon.bench.summary.SummarizeCommand;
+import io.halcyon.bench.tenants.TenantsCommand;
 import io.halcyon.bench.tpcc.TpccCommand;
 import io.halcyon.bench.tpch.TpchCommand;
 import io.halcyon.bench.vector.VectorCommand;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Spec;
       EverydayCommand.class,
       VectorCommand.class,
       IsolationCommand.class,
+      TenantsCommand.class,
       ScaleOutCommand.class,
       RawCommand.class,
       TlsCommand.class,

@@ -1,5 +1,7 @@
 package io.halcyon.bench.cluster;
 
+import java.io.IOException;
+import java.io.StringReader;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -8,6 +10,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyManager;
 
 /// One JDBC session in autocommit mode, to Halcyon or PostgreSQL. Not thread-safe.
 public final class Sql implements AutoCloseable {
@@ -35,6 +39,12 @@ public final class Sql implements AutoCloseable {
   /// Runs a DML statement, and fails unless it changed exactly `rows` rows.
   public void change(String text, long rows) throws SQLException {
     check(text, execute(text), rows);
+  }
+
+  /// Runs a `COPY ... FROM STDIN`, and fails unless it copied exactly `rows` rows.
+  public void copy(String text, String data, long rows) throws SQLException, IOException {
+    CopyManager copies = connection.unwrap(PGConnection.class).getCopyAPI();
+    check(text, copies.copyIn(text, new StringReader(data)), rows);
   }
 
   /// Runs a query, and fails unless its result is exactly these integers; NULL counts as 0.
