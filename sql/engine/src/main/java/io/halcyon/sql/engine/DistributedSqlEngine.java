@@ -309,10 +309,9 @@ public final class DistributedSqlEngine implements SqlEngine {
     }
   }
 
-  /// Returns whether the catalog lease shows that a version is still current. Never blocks.
+  /// See {@link CatalogLeases#coversSharedObjectsOf}.
   public boolean isLeased(long catalogVersion) {
-    var lease = leases.current();
-    return lease != null && lease.version() == catalogVersion;
+    return leases.coversSharedObjectsOf(catalogVersion);
   }
 
   @Override

@@ -364,7 +364,7 @@ public final class CatalogLeases {
       }
     }
     term = granted;
-    tables.refresh(catalog, granted.readAt());
+    tables.refresh(catalog, granted.readAt(), classes);
     var _ = environment.start(() -> renewAfter(granted));
   }
 

@@ -8,6 +8,7 @@ import io.halcyon.core.tenant.Tenant;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.DatabaseClasses;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.encoding.OutOfLineValues;
 import io.halcyon.sql.memory.ProcessMemory;
@@ -75,7 +76,8 @@ public final class TableCache {
   /// Starts to replace the contents by the cached tables of a catalog, unless a load is running.
   ///
   /// @param timestamp one at which that catalog was current
-  void refresh(CatalogSnapshot catalog, long timestamp) {
+  /// @param leased the classes whose missing tables are loaded; no other can be read
+  void refresh(CatalogSnapshot catalog, long timestamp, DatabaseClasses leased) {
     if ((loaded.isEmpty() && catalog.cachedTables().isEmpty())
         || !loading.compareAndSet(false, true)) {
       return;
@@ -86,6 +88,7 @@ public final class TableCache {
           try {
             evictOutdated(catalog);
             catalog.cachedTables().stream()
+                .filter(each -> leased.contains(DatabaseClasses.classOf(catalog.databaseOf(each))))
                 .filter(this::isDue)
                 .forEach(each -> load(each, ownerOf(each, catalog), timestamp));
           } finally {

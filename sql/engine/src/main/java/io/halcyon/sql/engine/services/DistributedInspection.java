@@ -50,11 +50,15 @@ record DistributedInspection(
     return new RelationSizes(storage, statement.view().snapshot()).of(relation, what);
   }
 
+  /// Returns the statement's catalog, with recent objects of other databases too.
+  private CatalogSnapshot recentCatalog() {
+    EngineTransaction transaction = statement.transaction();
+    return transaction == null ? statement.view().snapshot() : transaction.confirmedSnapshot();
+  }
+
   @Override
   public @Nullable Long databaseBytes(Object which) {
-    EngineTransaction transaction = statement.transaction();
-    CatalogSnapshot catalog =
-        transaction == null ? statement.view().snapshot() : transaction.confirmedSnapshot();
+    CatalogSnapshot catalog = recentCatalog();
     Descriptor found =
         which instanceof Long oid
             ? catalog.find(oid.intValue())
