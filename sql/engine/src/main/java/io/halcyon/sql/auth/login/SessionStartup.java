@@ -4,10 +4,11 @@ import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.Limit;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.settings.PlpgsqlSettings;
+import io.halcyon.sql.settings.SettingPrivileges;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -95,9 +96,13 @@ public record SessionStartup(
   /// @param requested the settings in the client's connection request
   public Map<String, String> settings(Map<String, String> requested) {
     requested.forEach(
-        (name, value) -> PlpgsqlSettings.requirePrivilege(name, value, () -> superuser));
+        (name, value) -> SettingPrivileges.require(name, value, () -> superuser));
     Map<String, String> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     all.putAll(stored);
+    if (!superuser) {
+      // As an initial value, a limit would still apply after it has been raised.
+      all.keySet().removeIf(name -> Limit.named(name) != null);
+    }
     all.putAll(requested);
     return all;
   }
