@@ -47,7 +47,11 @@ public record DatabaseCopyRunner(
     DatabaseCopy copy = job.specification();
     statistics
         .meter()
-        .requireRoomForCopy(catalogs.current(), copy.template(), copy.created(), copy.user());
+        .withRoomForCopy(
+            catalogs.current(), copy.template(), copy.created(), copy.user(), () -> copy(job));
+  }
+
+  private void copy(RunningJob<DatabaseCopy> job) {
     while (true) {
       job.awaitRunning();
       try {

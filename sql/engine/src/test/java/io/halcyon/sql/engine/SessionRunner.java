@@ -2,11 +2,15 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.sql.answer.Answer;
+import io.halcyon.sql.auth.login.SessionStartup;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.Tenants;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.Client;
+import io.halcyon.sql.context.ClientConnection;
 import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.PreparedMemory;
@@ -119,6 +123,24 @@ public final class SessionRunner implements Client {
         storage, engine, "test", Map.of(), false, PreparedMemory.ofHeap(), database);
   }
 
+  /// Opens a session as a router does, with the settings that are stored for it.
+  public static SessionRunner connect(
+      InMemoryStorage storage,
+      DistributedSqlEngine engine,
+      String user,
+      String database,
+      Map<String, String> requested) {
+    SessionStartup startup = engine.admit(database, user, false);
+    return new SessionRunner(
+        storage,
+        engine,
+        user,
+        startup.settings(requested),
+        false,
+        PreparedMemory.ofHeap(),
+        startup.database().id());
+  }
+
   private SessionRunner(
       InMemoryStorage storage,
       DistributedSqlEngine engine,
@@ -128,11 +150,12 @@ public final class SessionRunner implements Client {
       PreparedMemory memory,
       int database) {
     this.storage = storage;
+    CatalogSnapshot catalog = storage.readSnapshot(CatalogStore::load);
     session =
         new SqlSession(
             engine.open(database),
             new Settings(user, settings),
-            new Identity(user, "halcyon", database, 1, proved, AuditAndQuotaHook.NONE),
+            new Identity(user, "halcyon", database, 1, proved, AuditAndQuotaHook.NONE, ClientConnection.local(), Tenants.of(catalog, database, user)),
             () -> 0,
             Timeouts.NEVER,
             new Sessions() {
@@ -142,7 +165,7 @@ public final class SessionRunner implements Client {
               }
             },
             memory);
-    SuperuserStatus.follow(session, storage.readSnapshot(CatalogStore::load));
+    SuperuserStatus.follow(session, catalog);
     session.statistics().countIn(engine.counters());
   }
 

@@ -1,6 +1,7 @@
 package io.halcyon.sql.auth.check;
 
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.auth.role.LimitChanges;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ClusterVersionSource;
@@ -101,7 +102,7 @@ public final class LimitGuard {
   private void check(DescriptorDiff change) {
     Descriptor old = change.oldDescriptor();
     switch (change.newDescriptor()) {
-      case null -> requireUnlimited(change.latest(), "drop");
+      case null -> requireReleasable(change.latest(), "drop");
       case RoleDescriptor role when old == null -> inherit(role);
       case RoleDescriptor role -> checkOwnership(change.oldRole(), role);
       case DatabaseDescriptor created when old == null -> inherit(created);
@@ -111,14 +112,36 @@ public final class LimitGuard {
     }
   }
 
-  /// A tenant may have set `temp_file_limit` itself, so that one does not count.
-  private static void requireUnlimited(Descriptor holder, String verb) {
+  /// A tenant may give up a limited database or role only if its replacement would be limited as
+  /// much. It may have set `temp_file_limit` itself, so that one does not count.
+  private void requireReleasable(Descriptor holder, String verb) {
     Limits limits = Limits.of(holder);
     for (Limit limit : Limit.ALL) {
-      if (limit != Limit.TEMPORARY_BYTES && limits.has(limit)) {
+      if (limit == Limit.TEMPORARY_BYTES || !restricts(limit, limits.get(limit))) {
+        continue;
+      }
+      List<Limits> remaining = new ArrayList<>(Lists.map(actors, Limits::of));
+      if (holder instanceof DatabaseDescriptor) {
+        remaining.addAll(ofOwnedDatabases(edit.snapshot().whole(), holder.id()));
+      }
+      if (!Lists.any(remaining, each -> each.get(limit) <= limits.get(limit))) {
         throw denied("%s %s".formatted(verb, limits.holder()), limits, limit);
       }
     }
+  }
+
+  /// A weight above the default is a privilege.
+  private static boolean restricts(Limit limit, long value) {
+    return value < (limit == Limit.WEIGHT ? Limit.DEFAULT_WEIGHT : Limit.NONE);
+  }
+
+  private List<Limits> ofOwnedDatabases(CatalogSnapshot catalog, int except) {
+    return actors.stream()
+        .flatMap(actor -> Memberships.closure(actor.id(), catalog).stream())
+        .flatMap(role -> ObjectCounts.objectsOf(catalog, role).stream())
+        .filter(owned -> owned instanceof DatabaseDescriptor && owned.id() != except)
+        .map(Limits::of)
+        .toList();
   }
 
   private void checkOwnership(RoleDescriptor old, RoleDescriptor now) {
@@ -126,7 +149,7 @@ public final class LimitGuard {
     for (int id : old.objectsDifferingIn(now)) {
       Descriptor object = after.find(id);
       if (object != null && old.owns().contains(id) && !now.owns().contains(id)) {
-        requireUnlimited(object, "change the owner of");
+        requireReleasable(object, "change the owner of");
         requireLimitedOwner(object, List.of(old));
       }
     }
@@ -173,12 +196,7 @@ public final class LimitGuard {
   private void inherit(DatabaseDescriptor created) {
     requireLimitedOwner(created, actors);
     List<Limits> sources = new ArrayList<>(List.of(Limits.of(before.find(database))));
-    for (RoleDescriptor actor : actors) {
-      Memberships.closure(actor.id(), before).stream()
-          .flatMap(role -> ObjectCounts.objectsOf(before, role).stream())
-          .filter(DatabaseDescriptor.class::isInstance)
-          .forEach(owned -> sources.add(Limits.of(owned)));
-    }
+    sources.addAll(ofOwnedDatabases(before, created.id()));
     for (Limits limits : sources) {
       for (Limit limit : TOTALS) {
         if (limits.has(limit) && actors.stream().noneMatch(role -> Limits.of(role).has(limit))) {
@@ -196,8 +214,7 @@ public final class LimitGuard {
     Map<String, String> settings = new HashMap<>();
     for (Limit limit : Limit.ALL) {
       long value = sources.stream().mapToLong(each -> each.get(limit)).min().orElse(Limit.NONE);
-      // A weight above the default is a privilege, and is not handed on.
-      if (value < (limit == Limit.WEIGHT ? Limit.DEFAULT_WEIGHT : Limit.NONE)) {
+      if (restricts(limit, value)) {
         settings.put(limit.setting(), limit.format(value));
       }
     }

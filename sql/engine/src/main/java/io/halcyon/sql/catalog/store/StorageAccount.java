@@ -4,14 +4,17 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Limits;
 import io.halcyon.sql.catalog.ObjectCounts;
+import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.storage.Storage;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -62,6 +65,7 @@ final class StorageAccount {
   private Map<StoredRange, Long> sizes = new HashMap<>();
   private long total;
   private long grown;
+  private long catalogVersion;
   private boolean known;
   private boolean precise;
   private long measuredNanos;
@@ -103,9 +107,7 @@ final class StorageAccount {
   }
 
   /// Returns the stored bytes by a recent and precise measurement. May block.
-  ///
-  /// @param current a catalog whose dropped and truncated tables and indexes do not count
-  long exactIn(CatalogSnapshot current) {
+  long exact() {
     // The measurement that is under way may be a rough one.
     for (int tries = 0; tries < 2; tries++) {
       CompletableFuture<Boolean> awaited;
@@ -117,16 +119,35 @@ final class StorageAccount {
       }
       await(awaited);
     }
-    CatalogSnapshot whole = current.whole();
-    long bytes = 0;
+    CatalogSnapshot newest = catalog.get();
     synchronized (this) {
-      for (Descriptor object : ObjectCounts.objectsOf(whole, holder)) {
-        for (StoredRange range : StoredRange.of(object)) {
-          bytes += sizes.getOrDefault(range, 0L);
-        }
+      if (newest.version() > catalogVersion) {
+        // Dropped and truncated tables stop counting at once.
+        sizes.keySet().retainAll(new HashSet<>(rangesIn(newest)));
+        total = sum(sizes.values());
+        catalogVersion = newest.version();
       }
+      return Math.max(0, total);
     }
-    return Math.max(0, bytes);
+  }
+
+  /// Returns the bytes of the tables and indexes that some edits have dropped or replaced.
+  long freedBy(CatalogSnapshot committed, CatalogSnapshot edited) {
+    Set<StoredRange> freed = new HashSet<>(rangesIn(committed));
+    rangesIn(edited).forEach(freed::remove);
+    synchronized (this) {
+      return sum(Lists.map(List.copyOf(freed), range -> sizes.getOrDefault(range, 0L)));
+    }
+  }
+
+  private List<StoredRange> rangesIn(CatalogSnapshot version) {
+    return ObjectCounts.objectsOf(version, holder).stream()
+        .flatMap(object -> StoredRange.of(object).stream())
+        .toList();
+  }
+
+  private static long sum(Collection<Long> bytes) {
+    return bytes.stream().mapToLong(Long::longValue).sum();
   }
 
   private boolean isRecent() {
@@ -182,36 +203,41 @@ final class StorageAccount {
 
   private void read(boolean precisely) {
     long startNanos = clock.monotonicNanos();
-    CatalogSnapshot whole = catalog.get();
-    List<StoredRange> ranges =
-        ObjectCounts.objectsOf(whole, holder).stream()
-            .flatMap(object -> StoredRange.of(object).stream())
-            .toList();
-    List<byte[]> prefixes = Lists.map(ranges, StoredRange::prefix);
-    Map<StoredRange, Long> measured = new HashMap<>();
+    CatalogSnapshot cached = catalog.get();
     try {
-      long[] bytes = storage.liveBytesOf(prefixes, precisely ? PRECISE_BLOCKS : ROUGH_BLOCKS);
+      // A catalog lease says nothing of a role's tables in other databases.
+      CatalogSnapshot whole =
+          cached.find(holder) instanceof RoleDescriptor
+              ? storage.readSnapshot(now -> CatalogStore.load(storage, now, cached))
+              : cached;
+      List<StoredRange> ranges = rangesIn(whole);
+      long[] bytes =
+          storage.liveBytesOf(
+              Lists.map(ranges, StoredRange::prefix), precisely ? PRECISE_BLOCKS : ROUGH_BLOCKS);
+      Map<StoredRange, Long> measured = new HashMap<>();
       for (int i = 0; i < bytes.length; i++) {
         measured.put(ranges.get(i), bytes[i]);
       }
+      synchronized (this) {
+        onMeasured(measured, precisely, startNanos);
+        catalogVersion = whole.version();
+      }
     } catch (HalcyonException e) {
       log.atWarn()
-          .addKeyValue("holder", Limits.of(whole.find(holder)).holder())
+          .addKeyValue("holder", Limits.of(cached.find(holder)).holder())
           .addKeyValue("problem", e.getMessage())
           .log("stored bytes cannot be measured; the last figure stays in use");
       synchronized (this) {
         onMeasured(sizes, true, clock.monotonicNanos());
         tookNanos = NEAR_AGE_NANOS;
       }
-      return;
     }
-    onMeasured(measured, precisely, startNanos);
   }
 
-  private synchronized void onMeasured(
+  private void onMeasured(
       Map<StoredRange, Long> measured, boolean precisely, long startNanos) {
     sizes = measured;
-    total = measured.values().stream().mapToLong(Long::longValue).sum();
+    total = sum(measured.values());
     grown = 0;
     known = true;
     precise = precisely;

@@ -139,11 +139,11 @@ public final class StorageCharge implements AutoCloseable {
     if (account.estimate(quota.bytesMax()) <= room) {
       return;
     }
-    long kept = account.exactIn(catalog.get());
-    long stored = edited.getAsBoolean() ? account.exactIn(committed.get()) : kept;
+    long stored = account.exact();
     // A rewrite, refresh or reload replaces storage, and may reuse its room.
-    if (kept > room && kept + sum.bytes > stored) {
-      throw quota.exceeded(kept, sum.bytes);
+    long freed = edited.getAsBoolean() ? account.freedBy(committed.get(), catalog.get()) : 0;
+    if (stored - freed > room && sum.bytes > freed) {
+      throw quota.exceeded(stored, sum.bytes - freed);
     }
   }
 

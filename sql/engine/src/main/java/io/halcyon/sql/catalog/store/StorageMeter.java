@@ -86,6 +86,7 @@ public final class StorageMeter {
       return;
     }
     Map<Integer, Quota> byHolder = new HashMap<>(old.byHolder);
+    List<StorageAccount> outdated = new ArrayList<>();
     for (int id : old.catalog.changedIds(whole)) {
       Limits limits = Limits.of(whole.find(id));
       Quota known = byHolder.remove(id);
@@ -95,25 +96,26 @@ public final class StorageMeter {
                 ? new StorageAccount(id, storage, () -> quotas.catalog, clock)
                 : known.account;
         byHolder.put(id, new Quota(account, limits));
-        if (known != null && hasOtherTables(old.catalog.find(id), whole.find(id), old.catalog)) {
-          account.invalidate();
+        if (known != null && hasGainedData(id, old.catalog, whole)) {
+          outdated.add(account);
         }
       }
     }
     quotas = new Quotas(whole, byHolder, new ConcurrentHashMap<>());
+    outdated.forEach(StorageAccount::invalidate);
   }
 
-  /// Returns whether a role has been given a table that existed before.
-  private static boolean hasOtherTables(
-      @Nullable Descriptor old, @Nullable Descriptor now, CatalogSnapshot before) {
-    return old instanceof RoleDescriptor earlier
-        && now instanceof RoleDescriptor role
+  /// Returns whether a role has been given an existing table, or one of a copied database.
+  private static boolean hasGainedData(int holder, CatalogSnapshot before, CatalogSnapshot after) {
+    return before.find(holder) instanceof RoleDescriptor earlier
+        && after.find(holder) instanceof RoleDescriptor role
         && Lists.any(
             earlier.objectsDifferingIn(role),
             id ->
-                before.find(id) instanceof TableDescriptor
-                    && role.owns().contains(id)
-                    && !earlier.owns().contains(id));
+                role.owns().contains(id)
+                    && !earlier.owns().contains(id)
+                    && after.find(id) instanceof TableDescriptor table
+                    && (before.find(id) != null || before.find(after.databaseOf(table)) == null));
   }
 
   /// Returns the quotas for which a table counts: those of its database and of its owner.
@@ -135,31 +137,46 @@ public final class StorageMeter {
         .toList();
   }
 
-  /// Checks that there is room for the copy of a database. Its tables keep their owners, but all of
-  /// them must also fit into the limit of the role that makes the copy. Blocks.
+  /// Runs the copy of a database if there is room for it, and reserves that room meanwhile. The
+  /// tables keep their owners, but all of them must also fit into the limit of the role that makes
+  /// the copy. Blocks.
   ///
   /// @param creator the id of that role
   /// @throws SqlError 53400
-  public void requireRoomForCopy(
-      CatalogSnapshot committed, int template, DatabaseDescriptor created, int creator) {
-    if (!hasLimits(committed)) {
-      return;
-    }
-    Map<Integer, Long> byOwner = ofDatabase(committed.whole(), template, owners(committed), StorageAccount.PRECISE_BLOCKS);
-    long all = byOwner.values().stream().mapToLong(Long::longValue).sum();
-    Limits own = Limits.of(created);
-    if (all > own.get(Limit.STORED_BYTES)) {
-      throw own.exceeded(Limit.STORED_BYTES, "size of stored data")
-          .withDetail("The template stores about %d bytes.".formatted(all));
-    }
-    byOwner.put(creator, all);
-    byOwner.forEach((role, added) -> {
-      Quota quota = quotas.byHolder.get(role);
-      long stored = quota == null ? 0 : quota.account.exactIn(committed);
-      if (quota != null && added > 0 && stored + added > quota.bytesMax()) {
-        throw quota.exceeded(stored, added);
+  public void withRoomForCopy(
+      CatalogSnapshot whole, int template, DatabaseDescriptor created, int creator, Runnable copy) {
+    Map<Quota, Long> needed = new HashMap<>();
+    if (hasLimits(whole)) {
+      Map<Integer, Long> byOwner =
+          ofDatabase(whole, template, owners(whole), StorageAccount.PRECISE_BLOCKS);
+      long all = byOwner.values().stream().mapToLong(Long::longValue).sum();
+      Limits own = Limits.of(created);
+      if (all > own.get(Limit.STORED_BYTES)) {
+        throw own.exceeded(Limit.STORED_BYTES, "size of stored data")
+            .withDetail("The template stores about %d bytes.".formatted(all));
       }
-    });
+      byOwner.put(creator, all);
+      byOwner.forEach((role, bytes) -> {
+        if (bytes > 0 && quotas.byHolder.get(role) instanceof Quota quota) {
+          needed.put(quota, bytes);
+        }
+      });
+    }
+    needed.forEach((quota, bytes) -> quota.account.uncommitted.addAndGet(bytes));
+    try {
+      needed.forEach((quota, bytes) -> {
+        long stored = quota.account.exact();
+        if (stored + quota.account.uncommitted.get() > quota.bytesMax()) {
+          throw quota.exceeded(stored, bytes);
+        }
+      });
+      copy.run();
+    } finally {
+      needed.forEach((quota, bytes) -> {
+        quota.account.invalidate();
+        quota.account.uncommitted.addAndGet(-bytes);
+      });
+    }
   }
 
   /// Returns the sizes of all databases and owners. They are reused for a time that grows
