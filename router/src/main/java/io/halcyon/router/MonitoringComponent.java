@@ -108,10 +108,14 @@ record MonitoringComponent(
     ProcessResources process =
         new ProcessResources(EngineComponent.spillDirectory(context.config().sql()));
     process.register(metrics::gauge, context.tls(), context.clock());
-    MetricSampler sampler = new MetricSampler(process, context.clock(), sample -> {
- metrics.sample(sample);
- usage.sample();
- });
+    MetricSampler sampler =
+        new MetricSampler(
+            process,
+            context.clock(),
+            sample -> {
+              metrics.sample(sample);
+              usage.sample();
+            });
     sampler.start();
     context.onClose(sampler::close);
     return sampler;

@@ -29,7 +29,8 @@ public final class AuditedObjects {
     List<String> parts = new ArrayList<>();
     request.getTablesList().forEach(table -> parts.add("table " + table));
     for (ByteString prefix : request.getKeyPrefixesList()) {
-      parts.add(KeyAccess.ofPrefix(KeyRight.READ, StoredKey.kv(prefix.toByteArray())).auditPrefix());
+      parts.add(
+          KeyAccess.ofPrefix(KeyRight.READ, StoredKey.kv(prefix.toByteArray())).auditPrefix());
     }
     return String.join(", ", parts);
   }

@@ -16,8 +16,7 @@ final class RefusalCounts {
   private static final String OTHERS = "too many to tell";
 
   /// What the refusals of one count have in common.
-  record Kind(
-      boolean login, String user, String from, String action, AuditOutcome outcome) {}
+  record Kind(boolean login, String user, String from, String action, AuditOutcome outcome) {}
 
   @GuardedBy("this")
   private final Map<String, Integer> recordsBySource = new HashMap<>();

@@ -41,7 +41,7 @@ public final class Console {
   private static final HttpPage FORBIDDEN =
       HttpPage.text(
           403,
-          "Statements, connections, tables, jobs and controls are for superusers, over HTTPS: see router.console.https-port.\n");
+          "Statements, connections, tenants, tables, jobs and controls are for superusers, over HTTPS: see router.console.https-port.\n");
 
   private final ClusterAdmin admin;
   private final SqlReports sql;
@@ -75,21 +75,27 @@ public final class Console {
                 LONG_LIFETIME,
                 () -> cluster.historyJson(clock.millis(), events.routers()::isReplaced)));
     this.privileged =
-        Map.of(
-            "/privileged.json", () -> HttpPage.json("true"),
-            "/activity.json", () -> HttpPage.json(activity.json()),
-            "/cluster-activity.json", new CachedPage(clock, SHORT_LIFETIME, cluster::activityJson),
-            "/connections.json", new CachedPage(clock, SHORT_LIFETIME, sql::connections),
-            "/statements.json", new CachedPage(clock, LONG_LIFETIME, sql::statements),
-            "/hot-keys.json",
+        Map.ofEntries(
+            Map.entry("/privileged.json", () -> HttpPage.json("true")),
+            Map.entry("/activity.json", () -> HttpPage.json(activity.json())),
+            Map.entry(
+                "/cluster-activity.json",
+                new CachedPage(clock, SHORT_LIFETIME, cluster::activityJson)),
+            Map.entry("/connections.json", new CachedPage(clock, SHORT_LIFETIME, sql::connections)),
+            Map.entry("/statements.json", new CachedPage(clock, LONG_LIFETIME, sql::statements)),
+            Map.entry(
+                "/hot-keys.json",
                 new CachedPage(
                     clock,
                     SHORT_LIFETIME,
-                    () -> HotKeysJson.of(admin.cluster(), activity.keys()::of)),
-            "/subscriptions.json", new CachedPage(clock, SHORT_LIFETIME, sql::subscriptions),
-            "/slots.json", new CachedPage(clock, SHORT_LIFETIME, sql::slots),
-            "/schedules.json", new CachedPage(clock, SHORT_LIFETIME, sql::schedules),
-            "/jobs.json", new CachedPage(clock, SHORT_LIFETIME, sql::jobs));
+                    () -> HotKeysJson.of(admin.cluster(), activity.keys()::of))),
+            Map.entry(
+                "/subscriptions.json", new CachedPage(clock, SHORT_LIFETIME, sql::subscriptions)),
+            Map.entry("/slots.json", new CachedPage(clock, SHORT_LIFETIME, sql::slots)),
+            Map.entry("/schedules.json", new CachedPage(clock, SHORT_LIFETIME, sql::schedules)),
+            Map.entry("/jobs.json", new CachedPage(clock, SHORT_LIFETIME, sql::jobs)),
+            Map.entry("/tenants.json", new CachedPage(clock, SHORT_LIFETIME, sql::tenants)),
+            Map.entry("/databases.json", new CachedPage(clock, LONG_LIFETIME, sql::databases)));
   }
 
   private String clusterJson(ClusterEvents events) {

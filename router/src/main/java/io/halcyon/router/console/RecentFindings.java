@@ -36,8 +36,8 @@ final class RecentFindings {
     this.lifetime =
         switch (check) {
           case LOCKS -> Duration.ofSeconds(2);
-          case REPLICATION, JOBS -> Duration.ofSeconds(5);
-          case INDEXES -> Duration.ofSeconds(30);
+          case REPLICATION, JOBS, USAGE -> Duration.ofSeconds(5);
+          case INDEXES, LIMITS -> Duration.ofSeconds(30);
         };
   }
 

@@ -72,8 +72,7 @@ public final class Erasure {
   private final Set<String> released = new TreeSet<>();
 
   /// @throws HalcyonException with `Invalid` if the request is out of bounds
-  public Erasure(
-      Services services, EraseRequest request, Actor actor, Consumer<String> progress) {
+  public Erasure(Services services, EraseRequest request, Actor actor, Consumer<String> progress) {
     if (request.getReason().length() > REASON_CHARS_MAX) {
       throw new HalcyonException(
           new Failure.Invalid("the reason has more than " + REASON_CHARS_MAX + " characters"));

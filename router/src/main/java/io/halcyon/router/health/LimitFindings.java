@@ -40,7 +40,10 @@ final class LimitFindings {
     if (audience == Audience.OPERATOR) {
       rows.stream().map(LimitFindings::finding).forEach(findings::add);
     }
-    long rest = rows.isEmpty() ? 0 : Long.parseLong(rows.getFirst().getOrDefault("total", "0")) - findings.size();
+    long rest =
+        rows.isEmpty()
+            ? 0
+            : Long.parseLong(rows.getFirst().getOrDefault("total", "0")) - findings.size();
     if (rest > 0) {
       findings.add(
           new Finding(

@@ -72,7 +72,8 @@ final class NoisyTenants {
             && rows.stream()
                 .anyMatch(
                     row -> !name.apply(row).equals(group.getKey()) && row.isNeighbourOf(busiest))) {
-          return List.of(finding(audience == Audience.PUBLIC ? "one tenant" : group.getKey(), load, total));
+          return List.of(
+              finding(audience == Audience.PUBLIC ? "one tenant" : group.getKey(), load, total));
         }
       }
     }

@@ -130,8 +130,7 @@ public final class TenantMetrics {
   /// Replaces the sizes of the databases.
   ///
   /// @param sizes null if they are unknown
-  public synchronized void setStored(
-      @Nullable StoredBytes sizes, CatalogSnapshot catalog) {
+  public synchronized void setStored(@Nullable StoredBytes sizes, CatalogSnapshot catalog) {
     List<MultiGauge.Row<?>> rows = new ArrayList<>();
     double rest = sizes == null ? Double.NaN : 0;
     if (sizes != null) {

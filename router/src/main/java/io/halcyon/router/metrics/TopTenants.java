@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /// Chooses the tenants that get series of their own: those with the largest recent shares of time,
-/// rows, memory and temporary files. A tenant replaces another only if it is clearly larger, so that
-/// equal tenants do not create ever new series. Not thread-safe.
+/// rows, memory and temporary files. A tenant replaces another only if it is clearly larger, so
+/// that equal tenants do not create ever new series. Not thread-safe.
 final class TopTenants {
   static final int COUNT = 10;
 
@@ -23,7 +23,8 @@ final class TopTenants {
 
   private static final double REPLACEMENT_FACTOR = 2;
 
-  /// A tenant with a smaller weight uses less than half a percent of anything, and replaces no other.
+  /// A tenant with a smaller weight uses less than half a percent of anything, and replaces no
+  /// other.
   private static final double WEIGHT_MIN = 0.05;
 
   private static final List<ToLongFunction<Interval>> RESOURCES =

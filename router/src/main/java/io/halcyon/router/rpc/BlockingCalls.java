@@ -61,12 +61,16 @@ final class BlockingCalls {
   }
 
   /// Serves a call that sends its own responses and may wait for a long time. The limits on
-  /// transactions and watches bound the number of such calls. Its time is not charged to its tenant.
+  /// transactions and watches bound the number of such calls. Its time is not charged to its
+  /// tenant.
   void run(Supplier<List<KeyAccess>> uses, Consumer<Requester> work, StreamObserver<?> observer) {
     run(uses, (requester, _) -> work.accept(requester), observer);
   }
 
-  private void run(Supplier<List<KeyAccess>> uses, BiConsumer<Requester, TenantUsage> work, StreamObserver<?> observer) {
+  private void run(
+      Supplier<List<KeyAccess>> uses,
+      BiConsumer<Requester, TenantUsage> work,
+      StreamObserver<?> observer) {
     if (observer instanceof ServerCallStreamObserver<?> call) {
       // With a handler set, answering a call that the client has cancelled does not throw.
       call.setOnCancelHandler(() -> {});

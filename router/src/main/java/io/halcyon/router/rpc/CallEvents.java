@@ -43,7 +43,8 @@ final class CallEvents {
     if (query >= 0 && query < user) {
       return start + "***";
     }
-    String rest = place.substring(Math.max(user, start.length()), query < 0 ? place.length() : query);
+    String rest =
+        place.substring(Math.max(user, start.length()), query < 0 ? place.length() : query);
     return start + (user > scheme ? "***" : "") + rest + (query < 0 ? "" : "?***");
   }
 
@@ -74,7 +75,9 @@ final class CallEvents {
 
   static AuditEvent tables(AuditEvent event, SavedTables saved) {
     String change = saved.getNewName().isEmpty() ? "restore" : "restore as " + saved.getNewName();
-    return event.on(AuditedObjects.of(saved.getDatabase(), saved.getNamesList())).with("change", change);
+    return event
+        .on(AuditedObjects.of(saved.getDatabase(), saved.getNamesList()))
+        .with("change", change);
   }
 
   /// The job's own records have the values of the options that were accepted.

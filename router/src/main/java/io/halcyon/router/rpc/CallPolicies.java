@@ -123,14 +123,26 @@ final class CallPolicies {
   private static void historyCalls() {
     unrecorded(ADMINISTRATION, ADMIN, HistoryGrpc.SERVICE_NAME, "GetHistory");
     admin(
-        HistoryGrpc.getProtectHistoryMethod(), ADMIN, SERIES, (e, r) -> CallEvents.at(e, r.getName()));
+        HistoryGrpc.getProtectHistoryMethod(),
+        ADMIN,
+        SERIES,
+        (e, r) -> CallEvents.at(e, r.getName()));
     admin(
-        HistoryGrpc.getReleaseHistoryMethod(), ADMIN, EACH, (e, r) -> CallEvents.at(e, r.getName()));
+        HistoryGrpc.getReleaseHistoryMethod(),
+        ADMIN,
+        EACH,
+        (e, r) -> CallEvents.at(e, r.getName()));
     // A continuous backup repeats it in every round.
     admin(
-        HistoryGrpc.getRecordBackupMethod(), BACKUP, SERIES, (e, r) -> CallEvents.at(e, r.getPlace()));
+        HistoryGrpc.getRecordBackupMethod(),
+        BACKUP,
+        SERIES,
+        (e, r) -> CallEvents.at(e, r.getPlace()));
     admin(
-        HistoryGrpc.getForgetBackupMethod(), BACKUP, EACH, (e, r) -> CallEvents.at(e, r.getPlace()));
+        HistoryGrpc.getForgetBackupMethod(),
+        BACKUP,
+        EACH,
+        (e, r) -> CallEvents.at(e, r.getPlace()));
     admin(HistoryGrpc.getEraseMethod(), ERASURE, BY_SERVICE, (e, _) -> e);
   }
 

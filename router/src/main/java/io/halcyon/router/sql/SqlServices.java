@@ -127,6 +127,7 @@ public record SqlServices(
   /// Returns a statement's error as its client should see it. Called once for each error, just
   /// before it is sent.
   public SqlError forClient(SqlSession session, SqlError error) {
+    session.statistics().errorSent();
     return failures.onSent(session.withTimeoutReason(error), session.settings().lastIsolation());
   }
 

@@ -33,12 +33,18 @@ class NoisyTenantsTest {
         tenants.stream()
             .map(each ->
                 Map.of(
-                    "role", each[0],
-                    "database", each[1],
-                    "load", each[2],
-                    "total", Double.toString(total),
-                    "active", Boolean.toString(!each[2].equals("0")),
-                    "administers", Boolean.toString(each[0].equals("root"))))
+                    "role",
+                    each[0],
+                    "database",
+                    each[1],
+                    "load",
+                    each[2],
+                    "total",
+                    Double.toString(total),
+                    "active",
+                    Boolean.toString(!each[2].equals("0")),
+                    "administers",
+                    Boolean.toString(each[0].equals("root"))))
             .toList();
     SqlCheck.Queries queries =
         sql -> sql.contains("halcyon_stat_usage") ? rows : List.of(Map.of("routers", routers));

@@ -57,8 +57,8 @@ public final class MemoryPool {
     return new MemoryPool(subpoolBytesMax, this);
   }
 
-  /// Returns a view of this pool, with the same limit and counter. What is reserved through it
-  /// also counts in `user`, which decides on each {@link #tryReserve}.
+  /// Returns a view of this pool, with the same limit and counter. What is reserved through it also
+  /// counts in `user`, which decides on each {@link #tryReserve}.
   public MemoryPool chargedTo(MemoryAccount user) {
     return new MemoryPool(this, user);
   }
@@ -72,8 +72,8 @@ public final class MemoryPool {
     return bytesMax;
   }
 
-  /// Returns the reserved bytes. They exceed the limit only through {@link #forceReserve}, or if
-  /// an account allows it.
+  /// Returns the reserved bytes. They exceed the limit only through {@link #forceReserve}, or if an
+  /// account allows it.
   public long bytes() {
     return shared.bytes;
   }

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 public final class FairPool {
   private final MemoryPool pool;
   private final @Nullable FairPool parent;
-  private final WeakValues<Integer, AtomicLong> databases = new WeakValues<>(id -> new AtomicLong());
+  private final WeakValues<Integer, AtomicLong> databases =
+      new WeakValues<>(id -> new AtomicLong());
   private final WeakValues<Tenant, Holding> holdings = new WeakValues<>(this::newHolding);
 
   /// What one tenant holds in the pool.

@@ -9,10 +9,9 @@ public final class TenantAccounts {
   private final WeakValues<Integer, Totals> databases = new WeakValues<>(id -> new Totals());
   private final WeakValues<Integer, Totals> roles = new WeakValues<>(id -> new Totals());
   private final WeakValues<Tenant, TenantAccount> accounts =
-      new WeakValues<>(
-          tenant ->
-              new TenantAccount(
-                  tenant, databases.get(tenant.database()), roles.get(tenant.role()), this));
+      new WeakValues<>(tenant ->
+          new TenantAccount(
+              tenant, databases.get(tenant.database()), roles.get(tenant.role()), this));
 
   private volatile Quotas.Source source =
       new Quotas.Source() {
@@ -41,7 +40,8 @@ public final class TenantAccounts {
     source = quotas;
   }
 
-  /// Sets what is told of each write to a temporary file, on the writer's thread. It must not block.
+  /// Sets what is told of each write to a temporary file, on the writer's thread. It must not
+  /// block.
   public void onSpill(ObjLongConsumer<Tenant> listener) {
     spillListener = listener;
   }

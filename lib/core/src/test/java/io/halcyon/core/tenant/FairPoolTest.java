@@ -140,16 +140,15 @@ class FairPoolTest {
       PoolShare share = memory(1, role % 3);
       holders.add(share);
       threads.add(
-          new Thread(
-              () -> {
-                for (int i = 0; i < 20_000; i++) {
-                  if (share.pool().tryReserve(40)) {
-                    most.accumulateAndGet(granted.addAndGet(40), Math::max);
-                    granted.addAndGet(-40);
-                    share.pool().release(40);
-                  }
-                }
-              }));
+          new Thread(() -> {
+            for (int i = 0; i < 20_000; i++) {
+              if (share.pool().tryReserve(40)) {
+                most.accumulateAndGet(granted.addAndGet(40), Math::max);
+                granted.addAndGet(-40);
+                share.pool().release(40);
+              }
+            }
+          }));
     }
     threads.forEach(Thread::start);
     for (Thread thread : threads) {

@@ -11,8 +11,8 @@ import io.halcyon.proto.v1.TxnResponseOrBuilder;
 import io.halcyon.sql.monitor.TenantUsage;
 import java.util.List;
 
-/// Charges the keys of a successful request to its tenant: those that it names, in all branches,
-/// or those that it found in a range. Stateless.
+/// Charges the keys of a successful request to its tenant: those that it names, in all branches, or
+/// those that it found in a range. Stateless.
 public final class KeyCounts {
   private KeyCounts() {}
 

@@ -278,7 +278,8 @@ public final class TransactionSession {
 
   private void charge(TxnRequest request, TxnResponse.Builder response) {
     TenantUsage usage = guard.usage();
-    boolean succeeded = !(response.hasFailed() || response.hasAmbiguous() || response.hasMustRestart());
+    boolean succeeded =
+        !(response.hasFailed() || response.hasAmbiguous() || response.hasMustRestart());
     usage.called(shards.nowNanos() - currentSinceNanos, succeeded);
     if (succeeded) {
       KeyCounts.charge(usage, request, response);

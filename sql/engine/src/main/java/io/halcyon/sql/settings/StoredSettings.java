@@ -70,7 +70,8 @@ public final class StoredSettings {
               .removeIf(each ->
                   !AuditSettings.isName(each) || session.services().privileges().superuser());
       case SessionStatement.Reset(_, String name) -> remove(after, name, session);
-      case SessionStatement.Set set when set.values().isEmpty() -> remove(after, set.name(), session);
+      case SessionStatement.Set set when set.values().isEmpty() ->
+          remove(after, set.name(), session);
       case SessionStatement.Set set ->
           put(after, set.name(), SettingText.of(set.name(), set.values()), session);
       case SessionStatement.SetFromCurrent(_, _, String name) ->

@@ -55,7 +55,11 @@ public final class MemoryBudget implements ExpressionMemory, AutoCloseable {
   private long largestBatchBytes;
   private boolean countsPages;
 
-  MemoryBudget(ProcessMemory process, TenantMemory tenant, @Nullable SessionSpill sessionSpill, BooleanSupplier cancelled) {
+  MemoryBudget(
+      ProcessMemory process,
+      TenantMemory tenant,
+      @Nullable SessionSpill sessionSpill,
+      BooleanSupplier cancelled) {
     this.process = process;
     this.tenant = tenant;
     this.sessionSpill = sessionSpill;
@@ -200,7 +204,10 @@ public final class MemoryBudget implements ExpressionMemory, AutoCloseable {
     boolean withinQuota = memory.leavesFree(bytes, UNSPILLABLE_DIVISOR);
     if (!withinQuota || !reservation.tryGrow(bytes)) {
       long guaranteed =
-          withinQuota ? GUARANTEED_BYTES : Math.clamp(bytesMax() / OPERATOR_FLOOR_DIVISOR, BEYOND_QUOTA_BYTES, GUARANTEED_BYTES);
+          withinQuota
+              ? GUARANTEED_BYTES
+              : Math.clamp(
+                  bytesMax() / OPERATOR_FLOOR_DIVISOR, BEYOND_QUOTA_BYTES, GUARANTEED_BYTES);
       if (operatorBytes + bytes > Math.min(floor, guaranteed)
           && !(withinQuota && process.mayBorrow(rows(), bytes))) {
         return false;

@@ -39,7 +39,8 @@ public final class PreparedMemory {
   private final MemoryPool replayPool;
   private final MemoryPool cachePool;
 
-  private record Pools(FairPool retained, FairPool replay, FairPool cache, TenantAccounts accounts) {}
+  private record Pools(
+      FairPool retained, FairPool replay, FairPool cache, TenantAccounts accounts) {}
 
   /// The purpose of a reservation, for its error message.
   public enum Use {
@@ -144,7 +145,8 @@ public final class PreparedMemory {
       throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for " + use.what)
           .withDetail(
               "Prepared statements, settings and savepoints of all sessions of this router may take %d bytes; this session's %s take %d. %s"
-                  .formatted(pool.bytesMax(), use.what, reservation.bytes(), FairShare.RESERVE_NOTE))
+                  .formatted(
+                      pool.bytesMax(), use.what, reservation.bytes(), FairShare.RESERVE_NOTE))
           .withHint(use.remedy + ", or increase the router's heap: they may use a quarter of it.");
     }
   }

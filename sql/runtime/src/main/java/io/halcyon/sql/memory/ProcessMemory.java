@@ -130,12 +130,11 @@ public final class ProcessMemory {
     }
     return holders.stream()
         .map(MemoryBudget::rows)
-        .anyMatch(
-            other ->
-                other.tenant().database() == share.tenant().database()
-                    ? other.heldByTenant() >= 2 * (share.heldByTenant() + count)
-                        && share.pool().fits(count + 2 * rows.capacity() / BORROW_DIVISOR)
-                    : other.heldByDatabase() >= 2 * (share.heldByDatabase() + count));
+        .anyMatch(other ->
+            other.tenant().database() == share.tenant().database()
+                ? other.heldByTenant() >= 2 * (share.heldByTenant() + count)
+                    && share.pool().fits(count + 2 * rows.capacity() / BORROW_DIVISOR)
+                : other.heldByDatabase() >= 2 * (share.heldByDatabase() + count));
   }
 
   /// Cancels statements of the heaviest tenants until `count` more bytes fit once they have ended.

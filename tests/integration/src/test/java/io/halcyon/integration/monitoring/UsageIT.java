@@ -1,6 +1,5 @@
 package io.halcyon.integration.monitoring;
 
-
 import static io.halcyon.testkit.Jdbc.rows;
 import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,7 +14,6 @@ import io.halcyon.client.SqlOptions;
 import io.halcyon.client.Write;
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.integration.PrometheusText;
-import io.halcyon.testkit.Jdbc;
 import io.halcyon.integration.sql.LogLines;
 import io.halcyon.router.ListenConfig;
 import io.halcyon.router.Router;
@@ -24,6 +22,7 @@ import io.halcyon.router.activity.StatementLog;
 import io.halcyon.router.console.ConsoleConfig;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -96,7 +95,9 @@ class UsageIT {
   }
 
   private static void cancel(String role) throws SQLException {
-    run(admin, "select pg_cancel_backend(pid) from pg_stat_activity where usename = '%s'".formatted(role));
+    run(
+        admin,
+        "select pg_cancel_backend(pid) from pg_stat_activity where usename = '%s'".formatted(role));
   }
 
   @Test
@@ -112,7 +113,10 @@ class UsageIT {
       run(shop, "insert into items select i, i from generate_series(1, 100) i");
       near.batch("insert into items values ($1, 0)", List.of(List.of(101), List.of(102)));
       near.query("select sum(a) from items");
-      run(shop, "select a from items where id = 1", "begin; insert into items values (0); rollback");
+      run(
+          shop,
+          "select a from items where id = 1",
+          "begin; insert into items values (0); rollback");
       awaitRows(admin, counts, "shop|8|0|103|103");
 
       for (String wrong : List.of("select 1 / (random() * 0)::int", "selec", "table missing")) {
@@ -137,7 +141,8 @@ class UsageIT {
           String ids = rows(admin, usage("shop", "datid || '/' || usesysid")).getFirst();
           String labels = "{database=\"shop\",role=\"shop\",tenant=\"%s\"}".formatted(ids);
           return metrics.sum("halcyon_router_tenant_stored_bytes") > 0
-              && metrics.series().getOrDefault("halcyon_router_tenant_failures_total" + labels, 0.0) == 3;
+              && metrics.series().getOrDefault("halcyon_router_tenant_failures_total" + labels, 0.0)
+                  == 3;
         });
   }
 
@@ -152,7 +157,8 @@ class UsageIT {
       awaitRows(guest, "select datname, usename from halcyon_stat_usage", "blog|guest");
       awaitRows(guest, "select usename from halcyon_stat_role_usage", "guest");
       awaitRows(guest, "select datname from halcyon_stat_database_usage");
-      awaitRows(owner, "select usename from halcyon_stat_usage order by 1", "blog", "blog", "guest");
+      awaitRows(
+          owner, "select usename from halcyon_stat_usage order by 1", "blog", "blog", "guest");
       awaitRows(owner, "select datname from halcyon_stat_database_usage", "blog");
       awaitRows(watcher, seen, "blog", "blog", "guest");
       Jdbc.failsWith("42501", () -> run(guest, "select pg_stat_reset()"));
@@ -205,7 +211,8 @@ class UsageIT {
     SqlClient superuser = cluster.client().sql().with(SqlOptions.DEFAULT.in("nightly"));
     superuser.update("create extension pg_cron; grant usage on schema cron to nightly");
     nightly.update("create table runs (n int)");
-    nightly.query("select cron.schedule('fill', '1 seconds', 'insert into runs select generate_series(1, 500)')");
+    nightly.query(
+        "select cron.schedule('fill', '1 seconds', 'insert into runs select generate_series(1, 500)')");
     try {
       Eventually.isEqualTo(
           "its rows", () -> rows(admin, usage("nightly", "rows_written >= 500")), List.of("t"));
@@ -230,9 +237,7 @@ class UsageIT {
         Eventually.holds(
             "doctor names the tenant",
             PATIENCE,
-            () ->
-                doctor()
-                    .contains("role noisy in database noisy: causes"));
+            () -> doctor().contains("role noisy in database noisy: causes"));
       } finally {
         cancel("noisy");
       }
@@ -242,20 +247,26 @@ class UsageIT {
 
   @Test
   void doctorAndAMetricShowATenantAtItsLimits() throws Exception {
-    tenant("tight").update("create table t as select i, md5(i::text) from generate_series(1, 2000) i");
+    tenant("tight")
+        .update("create table t as select i, md5(i::text) from generate_series(1, 2000) i");
     run(
         admin,
         "alter database tight set halcyon.max_stored_bytes = '8kB'",
         "alter role tight set halcyon.max_objects = 1",
         "alter role tight set halcyon.max_memory = '1GB'");
 
-    assertThat(Eventually.matches("doctor", PATIENCE, UsageIT::doctor, out -> out.contains("database tight")))
+    assertThat(
+            Eventually.matches(
+                "doctor", PATIENCE, UsageIT::doctor, out -> out.contains("database tight")))
         .containsPattern("database tight: uses \\d{3,}% of its halcyon.max_stored_bytes \\(8kB\\)")
         .containsPattern("role tight: uses \\d00% of its halcyon.max_objects")
         .doesNotContain("max_memory");
     Eventually.holds(
         "the metric",
-        () -> PrometheusText.of(cluster.routerHttpAddress()).value("halcyon_router_tenant_stored_limit_ratio") > 1);
+        () ->
+            PrometheusText.of(cluster.routerHttpAddress())
+                    .value("halcyon_router_tenant_stored_limit_ratio")
+                > 1);
   }
 
   @Test
@@ -268,7 +279,12 @@ class UsageIT {
     try (LogLines log = new LogLines(StatementLog.class.getName());
         var threads = Executors.newVirtualThreadPerTaskExecutor();
         Connection outsider = connectFar("halcyon", "outsider");
-        Connection shared = Jdbc.connectToDatabase(cluster.routerPostgresAddress(), "shared", "user=shared", "preferQueryMode=extendedForPrepared");
+        Connection shared =
+            Jdbc.connectToDatabase(
+                cluster.routerPostgresAddress(),
+                "shared",
+                "user=shared",
+                "preferQueryMode=extendedForPrepared");
         Statement simple = shared.createStatement();
         PreparedStatement prepared =
             shared.prepareStatement("select ?::int" + " ".repeat(2_000) + "/*tenant='b%0Ac'*/")) {
@@ -295,18 +311,21 @@ class UsageIT {
 
       for (String name : List.of("d", "ef")) {
         String sql = "select current_query(), $1::int /*tenant='%s'*/".formatted(name);
-        SqlClient batch = near.with(new SqlOptions("shared", "shared", Map.of("application_name", "batch")));
+        SqlClient batch =
+            near.with(new SqlOptions("shared", "shared", Map.of("application_name", "batch")));
         assertThat(batch.query(sql, 1).getFirst().getString(0)).isEqualTo(sql);
       }
 
       assertThat(log.with("database", "shared"))
-          .extracting(line -> line.get("application") + " " + line.get("tags") + " " + line.get("sql"))
+          .extracting(
+              line -> line.get("application") + " " + line.get("tags") + " " + line.get("sql"))
           .contains(
               "web tenant='a' set application_name = ?; select pg_sleep(?)",
               "api tenant='b%3Fc' COMMIT",
               "api  select ?",
               "batch tenant='ef' select current_query(), $1::int");
-      awaitRows(admin, "select calls from pg_stat_statements where query ~ '^select current_q'", "2");
+      awaitRows(
+          admin, "select calls from pg_stat_statements where query ~ '^select current_q'", "2");
     }
   }
 }

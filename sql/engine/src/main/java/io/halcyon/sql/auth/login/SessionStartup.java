@@ -95,8 +95,7 @@ public record SessionStartup(
   ///
   /// @param requested the settings in the client's connection request
   public Map<String, String> settings(Map<String, String> requested) {
-    requested.forEach(
-        (name, value) -> SettingPrivileges.require(name, value, () -> superuser));
+    requested.forEach((name, value) -> SettingPrivileges.require(name, value, () -> superuser));
     Map<String, String> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     all.putAll(stored);
     if (!superuser) {

@@ -34,7 +34,9 @@ record SettingChanges(CatalogTransaction transaction, SessionContext session) {
     }
     Map<String, String> before = database == null ? role.settings() : database.settingsOf(role);
     boolean holdsLimits =
-        spec == null ? database != null : database == null && role.id() != RoleDescriptor.FIRST.id();
+        spec == null
+            ? database != null
+            : database == null && role.id() != RoleDescriptor.FIRST.id();
     Map<String, String> after =
         new LimitChanges(catalog, session, holdsLimits).apply(before, alter.setting());
     if (!after.equals(before)) {

@@ -14,8 +14,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The growth of stored data by one transaction or backfill, which is checked against the limits
-/// of databases and roles. What counts is the net growth, so a transaction that deletes at least as
+/// The growth of stored data by one transaction or backfill, which is checked against the limits of
+/// databases and roles. What counts is the net growth, so a transaction that deletes at least as
 /// much as it writes is never refused. Owned by one thread.
 public final class StorageCharge implements AutoCloseable {
   /// Up to this growth, a transaction is checked only at its commit. It can thus write a history
@@ -172,7 +172,8 @@ public final class StorageCharge implements AutoCloseable {
     if (byTable != null) {
       byTable.forEach((id, growth) -> {
         if (catalog.get().find(id) instanceof TableDescriptor table) {
-          growth.quotas.forEach(each -> each.account().add(StoredRange.rowsOf(table), growth.bytes));
+          growth.quotas.forEach(
+              each -> each.account().add(StoredRange.rowsOf(table), growth.bytes));
         }
       });
       close();

@@ -43,7 +43,8 @@ public final class StorageMeter {
       return limits
           .exceeded(Limit.STORED_BYTES, "size of stored data")
           .withDetail("It stores about %d bytes, and %d would be added.".formatted(stored, added))
-          .withHint("Delete rows, or truncate or drop tables. An administrator can raise the limit.");
+          .withHint(
+              "Delete rows, or truncate or drop tables. An administrator can raise the limit.");
     }
   }
 
@@ -145,7 +146,8 @@ public final class StorageMeter {
     if (!hasLimits(committed)) {
       return;
     }
-    Map<Integer, Long> byOwner = ofDatabase(committed.whole(), template, owners(committed), StorageAccount.PRECISE_BLOCKS);
+    Map<Integer, Long> byOwner =
+        ofDatabase(committed.whole(), template, owners(committed), StorageAccount.PRECISE_BLOCKS);
     long all = byOwner.values().stream().mapToLong(Long::longValue).sum();
     Limits own = Limits.of(created);
     if (all > own.get(Limit.STORED_BYTES)) {
@@ -162,8 +164,8 @@ public final class StorageMeter {
     });
   }
 
-  /// Returns the sizes of all databases and owners. They are reused for a time that grows
-  /// with their cost. Blocks.
+  /// Returns the sizes of all databases and owners. They are reused for a time that grows with
+  /// their cost. Blocks.
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if a shard is unavailable
   public StoredBytes totals(CatalogSnapshot catalog) {

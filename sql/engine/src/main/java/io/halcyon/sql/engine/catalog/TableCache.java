@@ -151,7 +151,8 @@ public final class TableCache {
           return false;
         }
         if (!reservation.tryResize(bytes, 0)) {
-          onFailure(table, "its share of a quarter of router.sql.memory-bytes-max is not enough", false);
+          onFailure(
+              table, "its share of a quarter of router.sql.memory-bytes-max is not enough", false);
           return false;
         }
         keys.addAll(page.keys());

@@ -21,6 +21,7 @@ public final class MonitoringTables implements SystemTableProvider {
             ScheduleRows.tables(),
             JobRows.tables(),
             TablePlacementRows.tables(),
+            LimitRows.tables(),
             SubscriptionRows.tables(),
             ReplicationRows.tables(),
             ActivityRows.tables())
