@@ -22,6 +22,7 @@ import io.halcyon.sql.catalog.store.SubscriptionStore;
 import io.halcyon.sql.context.SessionClock;
 import io.halcyon.sql.context.StorageInspection;
 import io.halcyon.sql.engine.schemachange.JobControl;
+import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.Storage;
 import java.util.List;
@@ -49,9 +50,15 @@ record DistributedInspection(
     return new RelationSizes(storage, statement.view().snapshot()).of(relation, what);
   }
 
+  /// Returns the statement's catalog, with recent objects of other databases too.
+  private CatalogSnapshot recentCatalog() {
+    EngineTransaction transaction = statement.transaction();
+    return transaction == null ? statement.view().snapshot() : transaction.confirmedSnapshot();
+  }
+
   @Override
   public @Nullable Long databaseBytes(Object which) {
-    CatalogSnapshot catalog = statement.view().snapshot();
+    CatalogSnapshot catalog = recentCatalog();
     Descriptor found =
         which instanceof Long oid
             ? catalog.find(oid.intValue())
