@@ -17,6 +17,8 @@ import io.halcyon.sql.catalog.store.JobReport;
 import io.halcyon.sql.catalog.store.ScheduleReport;
 import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.catalog.store.StorageOrigin;
+import io.halcyon.sql.catalog.store.StoredBytes;
+import io.halcyon.sql.catalog.store.StoredBytesListing;
 import io.halcyon.sql.catalog.store.SubscriptionReport;
 import io.halcyon.sql.catalog.store.SubscriptionStore;
 import io.halcyon.sql.context.SessionClock;
@@ -40,6 +42,7 @@ record DistributedInspection(
     IndexCheck indexCheck,
     SessionClock clock)
     implements StorageInspection,
+        StoredBytesListing,
         JobListing,
         ScheduleReport.Listing,
         ColocationListing,
@@ -76,6 +79,11 @@ record DistributedInspection(
       user.require(Privilege.CONNECT, found.id());
     }
     return new RelationSizes(storage, catalog.in(found.id())).ofAll();
+  }
+
+  @Override
+  public StoredBytes storedBytes() {
+    return statisticsCache.meter().totals(recentCatalog());
   }
 
   @Override
