@@ -101,7 +101,7 @@ class UsageIT {
   }
 
   @Test
-  void statementsAndRowsOfBothProtocolsAndRoutersAreSummedUntilAReset() throws SQLException {
+  void statementsAndRowsOfBothProtocolsAndRoutersAreSummedUntilAReset() throws Exception {
     SqlClient near = tenant("shop");
     String counts = usage("shop", "datname, statements, failed, rows_read, rows_written");
     try (Connection shop = connectFar("shop", "shop");

@@ -26,7 +26,8 @@ enum NoisyWorkload {
     sql.execute(
         """
         CREATE TABLE big (id int PRIMARY KEY, n int NOT NULL, v text NOT NULL);
-        INSERT INTO big SELECT g, 0, repeat(md5(g::text), 2) FROM generate_series(0, %d) g"""
+        INSERT INTO big SELECT g, 0, repeat(md5(g::text), 2) FROM generate_series(0, %d) g\
+        """
             .formatted(sessions * rows - 1));
     sql.execute("CREATE TABLE sink (id bigserial PRIMARY KEY, n int NOT NULL, v text NOT NULL)");
     sql.execute("ANALYZE");
@@ -46,7 +47,8 @@ enum NoisyWorkload {
           sql.expect(
               "SELECT sum(length(md5(v))) FROM (SELECT v FROM big OFFSET 0) s",
               List.of(MD5_CHARS * all));
-      case INSERT -> sql.change("INSERT INTO sink (n, v) SELECT n, v FROM big WHERE " + slice, rows);
+      case INSERT ->
+          sql.change("INSERT INTO sink (n, v) SELECT n, v FROM big WHERE " + slice, rows);
       case UPDATE -> sql.change("UPDATE big SET n = n + 1 WHERE " + slice, rows);
       case COPY ->
           sql.copy(

@@ -113,7 +113,8 @@ record TenantRounds(List<Sql> noisy, List<Sql> quiet, int rows, ExecutorService 
 
   private List<Future<Histogram>> startQuiet(long deadlineNanos, boolean paced) {
     return Arrays.stream(Neighbour.values())
-        .map(kind -> threads.submit(() -> kind.run(quiet.get(kind.ordinal()), deadlineNanos, paced)))
+        .map(
+            kind -> threads.submit(() -> kind.run(quiet.get(kind.ordinal()), deadlineNanos, paced)))
         .toList();
   }
 

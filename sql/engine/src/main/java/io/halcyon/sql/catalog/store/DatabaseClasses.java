@@ -24,8 +24,9 @@ public record DatabaseClasses(long mask) {
 
   /// Returns the class of a database. All routers must agree on it, in every release.
   ///
-  /// It is the finalizer of SplitMix64 (Steele, Lea & Flood 2014). Databases with equal schemas have
-  /// evenly spaced ids, and a remainder or one multiplication would cluster them for some spacings.
+  /// It is the finalizer of SplitMix64 (Steele, Lea & Flood 2014). Databases with equal schemas
+  /// have evenly spaced ids, and a remainder or one multiplication would cluster them for some
+  /// spacings.
   public static int classOf(int database) {
     long bits = database * 0x9E3779B97F4A7C15L;
     bits = (bits ^ (bits >>> 30)) * 0xBF58476D1CE4E5B9L;

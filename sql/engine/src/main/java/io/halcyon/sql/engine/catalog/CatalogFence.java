@@ -18,8 +18,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Lets one catalog change commit above all leases of the classes that it concerns
-/// (docs/adr/0016).
+/// Lets one catalog change commit above all leases of the classes that it concerns (docs/adr/0016).
 ///
 /// First the fence is stored, so that no process begins to use a lease of those classes. Then this
 /// process releases its own, and waits until all others are released or expired. It observes that

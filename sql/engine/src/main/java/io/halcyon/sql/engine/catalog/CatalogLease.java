@@ -9,9 +9,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
-/// A guarantee that the databases of one class see no change of a catalog version up to a timestamp.
-/// Their transactions that read and commit at or below that timestamp need not read the version.
-/// For the objects in other databases, the version may be arbitrarily old.
+/// A guarantee that the databases of one class see no change of a catalog version up to a
+/// timestamp. Their transactions that read and commit at or below that timestamp need not read the
+/// version. For the objects in other databases, the version may be arbitrarily old.
 ///
 /// Thread-safe and free of monitors, because every statement uses it. {@link CatalogLeases} orders
 /// the calls of `extend`, `close` and `revoke`. Users register before they check a flag, and the

@@ -341,8 +341,8 @@ public final class CatalogLeases {
     return retire(fenced);
   }
 
-  /// A lease that has not lapsed keeps its catalog, and thus its sessions' plans, while other classes
-  /// change.
+  /// A lease that has not lapsed keeps its catalog, and thus its sessions' plans, while other
+  /// classes change.
   private void grant(DatabaseClasses classes, Term granted) {
     if (classes.isEmpty()) {
       return;

@@ -127,7 +127,8 @@ public final class MoveCutover {
   /// Brings the copy close to the present, and returns whether the writers had to be slowed.
   private boolean catchUp(JobLease lease, BackfillPlan plan, OnlineBackfill copy, Runnable save) {
     List<Integer> locks = CutoverStep.WRITERS.locks(plan.before().table(), plan.catalog());
-    try (WriterThrottle throttle = new WriterThrottle(storage, () -> newBarrier(plan), locks, pauseMax)) {
+    try (WriterThrottle throttle =
+        new WriterThrottle(storage, () -> newBarrier(plan), locks, pauseMax)) {
       copy.catchUpWithin(
           stretchedPause().multipliedBy(2),
           gained -> {

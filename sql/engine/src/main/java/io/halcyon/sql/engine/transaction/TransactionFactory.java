@@ -221,7 +221,8 @@ public final class TransactionFactory {
               options,
               temporary,
               timeout,
-              new ExclusiveMetadataLocks(storage, leases, clock, bound::mayBeWaitingForLock, database),
+              new ExclusiveMetadataLocks(
+                  storage, leases, clock, bound::mayBeWaitingForLock, database),
               resources);
 
       begun = true;
