@@ -3,9 +3,16 @@ package io.halcyon.router.access;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.idempotency.RequestFingerprint;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.rpc.CallGuard;
+import io.halcyon.sql.audit.AuditClass;
+import io.halcyon.sql.audit.AuditEvent;
+import io.halcyon.sql.audit.AuditOutcome;
 import io.halcyon.sql.auth.privilege.KeyAccess;
 import io.halcyon.sql.auth.privilege.KeyPrivileges;
+import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
+import io.halcyon.sql.monitor.TenantUsage;
+import io.halcyon.sql.monitor.UsageTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -13,19 +20,36 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Authorizes one caller's key accesses against cached privileges. Before denying an access, it
-/// checks again against the current privileges. Thread-safe; never blocks.
+/// checks again against the current privileges. Thread-safe; never blocks an event loop.
 public final class KeyGuard {
   /// Allows everything; used when authentication is off.
-  public static final KeyGuard OPEN = new KeyGuard(null, Caller.ANONYMOUS);
+  public static final KeyGuard OPEN = new KeyGuard(null, Caller.ANONYMOUS, null);
+
+  private static final AuditOutcome DENIED =
+      new AuditOutcome(AuditOutcome.Kind.REFUSED, "PERMISSION_DENIED");
 
   private final @Nullable Access accessControl;
   private final Caller caller;
   private final long role;
+  private final Tenant tenant;
+  private final @Nullable UsageTable usage;
 
-  KeyGuard(@Nullable Access accessControl, Caller caller) {
+  KeyGuard(@Nullable Access accessControl, Caller caller, @Nullable UsageTable usage) {
+    this.usage = usage;
     this.accessControl = accessControl;
     this.caller = caller;
     this.role = RequestFingerprint.role(caller.name());
+    this.tenant = accessControl == null ? new Tenant(0, 0) : accessControl.keyValueTenant(caller);
+  }
+
+  /// Returns the tenant to which the caller's requests are charged.
+  public Tenant tenant() {
+    return tenant;
+  }
+
+  /// Returns the counters of the caller's tenant.
+  public TenantUsage usage() {
+    return usage == null ? TenantUsage.UNREPORTED : usage.of(tenant);
   }
 
   /// Returns the caller's role in the form that request ids are bound to.
@@ -51,7 +75,7 @@ public final class KeyGuard {
     if (keyPrivileges == null) {
       return uses.get();
     }
-    if (keyPrivileges.allowsAll() && !accessControl.isAudited()) {
+    if (keyPrivileges.allowsAll() && !accessControl.countsAccesses()) {
       return List.of();
     }
     List<KeyAccess> refused = new ArrayList<>();
@@ -66,8 +90,8 @@ public final class KeyGuard {
   }
 
   private void audit(KeyAccess access, boolean allowed) {
-    if (accessControl != null && accessControl.isAudited()) {
-      accessControl.recordAccess(caller, access.privilege().name(), access.auditPrefix(), allowed);
+    if (accessControl != null && accessControl.countsAccesses()) {
+      accessControl.countAccess(caller, access.privilege().name(), access.auditPrefix(), allowed);
     }
   }
 
@@ -109,7 +133,13 @@ public final class KeyGuard {
         : denied(refused.getFirst());
   }
 
-  private static Failure denied(KeyAccess access) {
+  private Failure denied(KeyAccess access) {
+    if (accessControl != null) {
+      AuditClass auditClass =
+          access.privilege() == KeyRight.READ ? AuditClass.READ : AuditClass.WRITE;
+      AuditEvent event = AuditEvent.of(auditClass, auditClass.name(), access.auditPrefix());
+      accessControl.trail().refused(caller.actor("", ""), event, DENIED);
+    }
     return new Failure.Denied(KeyPrivileges.denied(access).message());
   }
 

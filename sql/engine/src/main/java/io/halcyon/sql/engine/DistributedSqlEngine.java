@@ -8,9 +8,11 @@ import io.halcyon.sql.auth.login.SessionStartup;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.store.JobKind;
 import io.halcyon.sql.catalog.store.StatisticsCache;
+import io.halcyon.sql.catalog.store.StoredBytes;
 import io.halcyon.sql.engine.apply.SubscriptionWorker;
 import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.engine.catalog.CatalogLeases;
+import io.halcyon.sql.engine.catalog.CatalogQuotas;
 import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.engine.catalog.SchemaChangeBarrier;
 import io.halcyon.sql.engine.catalog.TableCache;
@@ -48,6 +50,7 @@ import io.halcyon.sql.monitor.LocalStatistics;
 import io.halcyon.sql.notify.NotificationFeed;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.restore.DatabaseCopyRunner;
+import io.halcyon.sql.statement.CurrentTenant;
 import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -131,6 +134,7 @@ public final class DistributedSqlEngine implements SqlEngine {
     this.memory = memory;
     this.sequences = new Sequences(storage);
     this.catalogs = new CatalogCache(storage);
+    memory.chargeTenants(CurrentTenant::get, new CatalogQuotas(catalogs));
     this.leases =
         new CatalogLeases(
             storage,
@@ -155,7 +159,8 @@ public final class DistributedSqlEngine implements SqlEngine {
               spreader().onUse();
             });
     this.backfills = new Backfills(storage, catalogs, statistics, clock, memory);
-    this.jobControl = new JobControl(storage, new JobRunners(storage, config.jobLease()));
+    this.jobControl =
+        new JobControl(storage, new JobRunners(storage, config.jobLease(), catalogs::cached));
     this.rebuilds = new IndexRebuilds(storage, catalogs, clock);
     this.migrated =
         new MigratedIndexes(
@@ -305,10 +310,9 @@ public final class DistributedSqlEngine implements SqlEngine {
     }
   }
 
-  /// Returns whether the catalog lease shows that a version is still current. Never blocks.
+  /// See {@link CatalogLeases#coversSharedObjectsOf}.
   public boolean isLeased(long catalogVersion) {
-    var lease = leases.current();
-    return lease != null && lease.version() == catalogVersion;
+    return leases.coversSharedObjectsOf(catalogVersion);
   }
 
   @Override
@@ -349,6 +353,11 @@ public final class DistributedSqlEngine implements SqlEngine {
   /// Returns the newest catalog that this process has read, without blocking.
   public CatalogSnapshot cachedCatalog() {
     return catalogs.cached();
+  }
+
+  /// Returns the sizes of all databases and owners. Blocks.
+  public StoredBytes storedBytes() {
+    return statistics.meter().totals(cachedCatalog());
   }
 
   /// Changes the catalog in a separate transaction, outside any session. Blocks.

@@ -44,6 +44,14 @@ public record DatabaseCopyRunner(
 
   @Override
   public void run(RunningJob<DatabaseCopy> job) {
+    DatabaseCopy copy = job.specification();
+    statistics
+        .meter()
+        .withRoomForCopy(
+            catalogs.current(), copy.template(), copy.created(), copy.user(), () -> copy(job));
+  }
+
+  private void copy(RunningJob<DatabaseCopy> job) {
     while (true) {
       job.awaitRunning();
       try {

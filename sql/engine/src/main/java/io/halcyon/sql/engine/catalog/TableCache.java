@@ -4,9 +4,11 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.memory.MemoryReservation;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.DatabaseClasses;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.encoding.OutOfLineValues;
 import io.halcyon.sql.memory.ProcessMemory;
@@ -74,7 +76,8 @@ public final class TableCache {
   /// Starts to replace the contents by the cached tables of a catalog, unless a load is running.
   ///
   /// @param timestamp one at which that catalog was current
-  void refresh(CatalogSnapshot catalog, long timestamp) {
+  /// @param leased the classes whose missing tables are loaded; no other can be read
+  void refresh(CatalogSnapshot catalog, long timestamp, DatabaseClasses leased) {
     if ((loaded.isEmpty() && catalog.cachedTables().isEmpty())
         || !loading.compareAndSet(false, true)) {
       return;
@@ -85,8 +88,9 @@ public final class TableCache {
           try {
             evictOutdated(catalog);
             catalog.cachedTables().stream()
+                .filter(each -> leased.contains(DatabaseClasses.classOf(catalog.databaseOf(each))))
                 .filter(this::isDue)
-                .forEach(each -> load(each, timestamp));
+                .forEach(each -> load(each, ownerOf(each, catalog), timestamp));
           } finally {
             loading.set(false);
           }
@@ -112,8 +116,12 @@ public final class TableCache {
         : !failed.permanent() && clock.monotonicNanos() - failed.nanos() > RETRY.toNanos();
   }
 
-  private void load(TableDescriptor table, long timestamp) {
-    MemoryReservation reservation = memory.newTableCacheReservation();
+  private static Tenant ownerOf(TableDescriptor table, CatalogSnapshot catalog) {
+    return new Tenant(catalog.databaseOf(table), catalog.owner(table.id()).id());
+  }
+
+  private void load(TableDescriptor table, Tenant owner, long timestamp) {
+    MemoryReservation reservation = memory.newTableCacheReservation(owner);
     try {
       if (storage.readSnapshotAt(timestamp, snapshot -> read(table, snapshot, reservation))) {
         failures.remove(table.id());
@@ -146,7 +154,8 @@ public final class TableCache {
           return false;
         }
         if (!reservation.tryResize(bytes, 0)) {
-          onFailure(table, "a quarter of router.sql.memory-bytes-max is not enough", false);
+          onFailure(
+              table, "its share of a quarter of router.sql.memory-bytes-max is not enough", false);
           return false;
         }
         keys.addAll(page.keys());

@@ -1,5 +1,7 @@
 package io.halcyon.sql.engine.services;
 
+import io.halcyon.sql.catalog.Limit;
+import io.halcyon.sql.auth.audit.SessionAudit;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -57,6 +59,7 @@ import org.jspecify.annotations.Nullable;
 /// thread.
 public final class DistributedSessionServices implements SessionServices, WaitingSession {
   private final AttachedStatement statement;
+  private final SessionAudit audit = new SessionAudit();
   private final PhysicalClock physicalClock;
   private final BooleanSupplier cancelled;
   private final Supplier<MemoryBudget> budgets;
@@ -99,7 +102,13 @@ public final class DistributedSessionServices implements SessionServices, Waitin
     this.statement = new AttachedStatement(cancelled);
     this.physicalClock = physicalClock;
     this.cancelled = cancelled;
-    this.budgets = () -> memory.statement(cancelled);
+    this.budgets =
+        memory.session(
+            cancelled,
+            () ->
+                Limit.TEMPORARY_BYTES.parse(
+                    Objects.requireNonNullElse(
+                        statement.session().settings().find("temp_file_limit"), "-1")));
     this.sandboxes = sandboxes;
     this.sequenceState =
         new SessionSequences(
@@ -183,6 +192,11 @@ public final class DistributedSessionServices implements SessionServices, Waitin
   /// Releases the ended transaction, but keeps its catalog for the rows that are yet to be sent.
   public void onTransactionEnd() {
     statement.onTransactionEnd();
+  }
+
+  @Override
+  public SessionAudit audit() {
+    return audit;
   }
 
   public void requireNotCancelled() {

@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.transaction;
 
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.ReadVersions;
 import io.halcyon.sql.catalog.store.SpareObjectIds;
@@ -63,6 +64,11 @@ public final class TransactionFactory {
     this.memory = memory;
     this.clock = clock;
     this.onUse = onUse;
+  }
+
+  /// Returns the newest catalog that this process has read, without blocking.
+  public CatalogSnapshot newestCatalog() {
+    return catalogs.cached();
   }
 
   /// Begins an internal read-only transaction on a database. It has no temporary tables and cannot
@@ -148,7 +154,7 @@ public final class TransactionFactory {
     EngineTransaction begun = null;
     boolean current = false;
     try {
-      CatalogLease lease = leases.current();
+      CatalogLease lease = leases.current(database);
       long version =
           lease != null && lease.since() <= stored.readTimestamp()
               ? lease.version()
@@ -191,7 +197,7 @@ public final class TransactionFactory {
     Runnable rollback = stored::rollback;
     boolean begun = false;
     try {
-      CatalogLease lease = leased ? leases.enter() : null;
+      CatalogLease lease = leased ? leases.enter(database) : null;
       if (lease != null && lease.layouts().snapshot().find(database) == null) {
         // The lease may have expired unnoticed, and the database may have been created since.
         lease.leave(sharedLocks);
@@ -215,7 +221,8 @@ public final class TransactionFactory {
               options,
               temporary,
               timeout,
-              new ExclusiveMetadataLocks(storage, leases, clock, bound::mayBeWaitingForLock),
+              new ExclusiveMetadataLocks(
+                  storage, leases, clock, bound::mayBeWaitingForLock, database),
               resources);
 
       begun = true;
