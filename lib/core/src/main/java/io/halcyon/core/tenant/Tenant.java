@@ -8,4 +8,7 @@ package io.halcyon.core.tenant;
 public record Tenant(int database, int role) {
   /// The cluster's own work.
   public static final Tenant SYSTEM = new Tenant(-1, -1);
+
+  /// A key-value caller without a known role.
+  public static final Tenant KEY_VALUE = new Tenant(0, 0);
 }
