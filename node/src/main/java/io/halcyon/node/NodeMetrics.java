@@ -4,6 +4,7 @@ import io.halcyon.core.hlc.GuardedClock;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.tenant.FairQueue;
 import io.halcyon.node.liveness.NodeLatencySampler;
 import io.halcyon.node.repair.Scrubber;
 import io.halcyon.node.replica.state.ReplicaMetrics;
@@ -32,6 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
@@ -187,6 +189,20 @@ final class NodeMetrics implements AutoCloseable {
 
   void watch(Supplier<@Nullable ActiveNode> node) {
     measured.add(node);
+    Function<ToDoubleFunction<FairQueue>, DoubleSupplier> scans =
+        value ->
+            () -> {
+              ActiveNode active = node.get();
+              return active == null ? 0 : value.applyAsDouble(active.scanQueue());
+            };
+    gauge(
+        "halcyon.node.scan.queue.waiting",
+        "Range reads waiting for their tenant's turn",
+        scans.apply(FairQueue::waiting));
+    gauge(
+        "halcyon.node.scan.queue.waited.seconds",
+        "Time that range reads have waited for their turns so far",
+        scans.apply(FairQueue::waitedSeconds));
     Gauge.builder(
             "halcyon.floor.waiting",
             node,

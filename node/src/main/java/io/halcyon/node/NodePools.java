@@ -1,6 +1,7 @@
 package io.halcyon.node;
 
 import io.halcyon.core.runtime.Machine;
+import io.halcyon.node.replica.read.ScanQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -12,16 +13,13 @@ record NodePools(
     ExecutorService background,
     ScheduledExecutorService shardTimers,
     ScheduledExecutorService timer) {
-  /// Scans wait for the disk, but more threads would take CPU from short requests.
-  private static final int SCAN_THREADS_PER_CORE = 2;
-
   static NodePools start() {
     int cores = Math.max(2, Runtime.getRuntime().availableProcessors());
     return new NodePools(
         Executors.newFixedThreadPool(
             cores, Thread.ofPlatform().daemon().name("halcyon-evaluation-", 0).factory()),
         Executors.newFixedThreadPool(
-            SCAN_THREADS_PER_CORE * cores,
+            ScanQueue.threads(Machine.current().cores()),
             Thread.ofPlatform().daemon().name("halcyon-scan-", 0).factory()),
         Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("halcyon-background-", 0).factory()),

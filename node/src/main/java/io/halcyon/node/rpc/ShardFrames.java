@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +81,7 @@ final class ShardFrames implements FrameHandler {
         if (request.kind() == OpKind.GET && arrivedNanos - frameNanos < ON_LOOP.toNanos()) {
           replica.read(request, reply);
         } else {
-          scans.execute(() -> read(replica, request, reply, arrivedNanos));
+          replica.scanQueue().submit(request, reply, scans, () -> read(replica, request, reply));
         }
       }
       case PUT, DELETE, WRITE_CALL, BOUND_WRITE -> {
@@ -114,14 +113,7 @@ final class ShardFrames implements FrameHandler {
   }
 
   /// Serves a read on the pool. The router must get a response even after an unexpected exception.
-  private void read(Replica replica, OpRequest request, Reply reply, long arrivedNanos) {
-    long waited = clock.physical().monotonicNanos() - arrivedNanos;
-    if (TimeUnit.NANOSECONDS.toMillis(waited) > request.deadlineMillis() || reply.isAbandoned()) {
-      // The router has retried by now. Serving both requests would make the queue grow without
-      // bound.
-      reply.fail(new Failure.DeadlineExceeded("the read timed out in the queue"));
-      return;
-    }
+  private static void read(Replica replica, OpRequest request, Reply reply) {
     try {
       replica.read(request, reply);
     } catch (RuntimeException | Error bug) {

@@ -117,7 +117,7 @@ public final class ParticipantDriver {
     } while (!executor.isSliceOver());
   }
 
-  /// Passes one chunk of a large commit to the participant, on the pool. Short calls go first, but
+  /// Passes one large call to the participant, on the pool. Short calls go first, but
   /// only for a few steps in a row.
   private void deliverLargeCall() {
     if (!callQueue.hasLarge()
@@ -128,7 +128,11 @@ public final class ParticipantDriver {
     yieldedSteps = 0;
     ParticipantCall call = callQueue.pollLarge();
     if (call != null) {
+      int proposals = host.readyCount();
       deliver(call);
+      if (host.readyCount() == proposals) {
+        callQueue.releaseLarge();
+      }
     }
   }
 

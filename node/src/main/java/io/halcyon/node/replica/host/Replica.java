@@ -5,6 +5,9 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
+import io.halcyon.core.tenant.FairQueue;
+import io.halcyon.core.tenant.Tenant;
+import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.replica.command.Command;
@@ -17,6 +20,7 @@ import io.halcyon.node.replica.maintenance.IntentSweeper;
 import io.halcyon.node.replica.maintenance.ReplicaErasure;
 import io.halcyon.node.replica.maintenance.ReplicaHashes;
 import io.halcyon.node.replica.ownership.TokenOwnership;
+import io.halcyon.node.replica.read.ScanQueue;
 import io.halcyon.node.replica.state.EvaluationExecutors;
 import io.halcyon.node.replica.state.IntentStats;
 import io.halcyon.node.replica.state.LeaderState;
@@ -68,6 +72,9 @@ public final class Replica implements ReplicaMetrics.Source {
   ///
   /// @param request a PUT, DELETE, WRITE_CALL or BOUND_WRITE
   public void write(OpRequest request, Reply reply) {
+    if (request.kind() != OpKind.WRITE_CALL) {
+      parts.callQueue.onShortWork(Tenant.KEY_VALUE);
+    }
     Command command;
     try {
       command = Command.parse(request);
@@ -106,8 +113,16 @@ public final class Replica implements ReplicaMetrics.Source {
 
   /// Serves a GET or READ_CALL. Range reads block on the store, so a READ_CALL must run on a pool.
   public void read(OpRequest request, Reply reply) {
+    if (request.kind() == OpKind.GET) {
+      parts.callQueue.onShortWork(Tenant.KEY_VALUE);
+    }
     parts.pacer.onRead();
     parts.reads.read(request, reply, deadline(request.deadlineMillis()));
+  }
+
+  /// Returns the node's queue for range reads.
+  public ScanQueue scanQueue() {
+    return parts.scanQueue;
   }
 
   private long deadline(int millis) {
@@ -276,6 +291,11 @@ public final class Replica implements ReplicaMetrics.Source {
   @Override
   public IntentStats intentStats() {
     return IntentStats.of(parts.participant.intentHolders(), parts.clock.physical().millis());
+  }
+
+  @Override
+  public FairQueue largeCalls() {
+    return parts.callQueue.fairQueue();
   }
 
   @Override

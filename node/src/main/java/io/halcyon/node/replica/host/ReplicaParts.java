@@ -26,6 +26,7 @@ import io.halcyon.node.replica.read.Fragments;
 import io.halcyon.node.replica.read.ReadDispatcher;
 import io.halcyon.node.replica.read.Reads;
 import io.halcyon.node.replica.read.ScanDivider;
+import io.halcyon.node.replica.read.ScanQueue;
 import io.halcyon.node.replica.read.ScanThreads;
 import io.halcyon.node.replica.state.EvaluationExecutors;
 import io.halcyon.node.replica.state.LeaderState;
@@ -102,6 +103,7 @@ final class ReplicaParts {
   // Reads.
   final ResolvedTimestamps resolvedTimestamps;
   final ReadDispatcher reads;
+  final ScanQueue scanQueue;
   final FollowerReads followerReads;
 
   // Background work.
@@ -139,7 +141,15 @@ final class ReplicaParts {
     backlog = new Backlog(shard, config, memory.queuedWrites());
 
     writeQueue = new WriteQueue(role, clock, metrics, executor, backlog);
-    callQueue = new ParticipantCallQueue(role, data, clock, writeQueue::startEvaluation);
+    scanQueue = context.scanThreads().queue();
+    callQueue =
+        new ParticipantCallQueue(
+            role,
+            data,
+            clock,
+            writeQueue::startEvaluation,
+            executor::schedule,
+            scanQueue.queue()::onShortWork);
     internalWrites = new InternalWrites(clock, executor, writeQueue);
     preconditions =
         new WritePreconditions(role, data, clock, this::checkRecords, config.retryWindow());
@@ -263,7 +273,7 @@ final class ReplicaParts {
             executors,
             config.queuedOpsMax()),
         new Exports(role, data, clock, participant, resolvedTimestamps),
-        new Fragments(role, data, clock, floor, lease, metrics, internalWrites, participant),
+        new Fragments(role, data, clock, floor, lease, metrics, internalWrites, participant, scanThreads),
         new ScanDivider(role, data, scanThreads));
   }
 

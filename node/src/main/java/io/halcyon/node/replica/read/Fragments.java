@@ -64,6 +64,9 @@ public final class Fragments {
   /// be arbitrarily expensive.
   private static final Duration SLICE = Duration.ofMillis(200);
 
+  /// Fewer pages run at once while several tenants are active, so each is shorter.
+  private static final Duration SHARED_SLICE = Duration.ofMillis(50);
+
   private final ReplicaRole role;
   private final ReplicaData data;
   private final HlcClock clock;
@@ -73,6 +76,7 @@ public final class Fragments {
   private final InternalWrites internalWrites;
   private final CurrentParticipant participant;
   private final RunningPages running;
+  private final ScanThreads threads;
 
   public Fragments(
       ReplicaRole role,
@@ -82,7 +86,9 @@ public final class Fragments {
       Lease lease,
       ReplicaMetrics metrics,
       InternalWrites internalWrites,
-      CurrentParticipant participant) {
+      CurrentParticipant participant,
+      ScanThreads threads) {
+    this.threads = threads;
     this.role = role;
     this.data = data;
     this.clock = clock;
@@ -95,6 +101,7 @@ public final class Fragments {
   }
 
   void onProbe(long readAt) {
+    threads.queue().onProbe(readAt);
     running.onProbe(readAt);
   }
 
@@ -298,7 +305,8 @@ public final class Fragments {
   /// Starts a page's time, and returns the test of whether some is left.
   private BooleanSupplier slice() {
     long begun = clock.physical().monotonicNanos();
-    return () -> clock.physical().monotonicNanos() - begun < SLICE.toNanos();
+    long nanos = (threads.isShared() ? SHARED_SLICE : SLICE).toNanos();
+    return () -> clock.physical().monotonicNanos() - begun < nanos;
   }
 
   private Evaluated evaluated(

@@ -8,20 +8,34 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class ScanThreads {
   private final int cores;
   private final PhysicalClock clock;
+  private final ScanQueue queue;
   private final AtomicInteger busy = new AtomicInteger();
 
   public ScanThreads(int cores, PhysicalClock clock) {
     this.cores = cores;
     this.clock = clock;
+    this.queue = new ScanQueue(cores, clock);
+  }
+
+  /// Returns the reads that wait for a thread.
+  public ScanQueue queue() {
+    return queue;
   }
 
   public static ScanThreads ofMachine(PhysicalClock clock) {
     return new ScanThreads(Machine.current().cores(), clock);
   }
 
-  /// Returns the number of cores that evaluate no page; 0 while the process lacks CPU.
+  /// Returns the number of cores that evaluate no page; 0 while the process lacks CPU. One is
+  /// left to short requests while several tenants are active.
   int idle() {
-    return clock.slowdown() > 1 ? 0 : Math.max(0, cores - busy.get());
+    int usable = isShared() ? cores - 1 : cores;
+    return clock.slowdown() > 1 ? 0 : Math.max(0, usable - busy.get());
+  }
+
+  /// Returns whether several tenants are active at the node.
+  boolean isShared() {
+    return queue.queue().isShared();
   }
 
   /// Runs the evaluation of a page on the calling thread.

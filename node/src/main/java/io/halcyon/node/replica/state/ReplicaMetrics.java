@@ -3,6 +3,7 @@ package io.halcyon.node.replica.state;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.tenant.FairQueue;
 import io.halcyon.proto.v1.CompareReplicasResponse;
 import io.halcyon.raftstorage.log.LogStatus;
 import io.micrometer.core.instrument.Counter;
@@ -42,6 +43,8 @@ public final class ReplicaMetrics {
     boolean isStuck();
 
     int queuedWrites();
+
+    FairQueue largeCalls();
 
     IntentStats intentStats();
   }
@@ -232,6 +235,10 @@ public final class ReplicaMetrics {
         r -> Math.max(0, r.status().commitIndex() - r.status().appliedIndex()));
     gauge("halcyon.replica.log.bytes", "Size of the Raft log", r -> r.status().logBytes());
     gauge("halcyon.replica.queue.writes", "Writes waiting for evaluation", Source::queuedWrites);
+    gauge(
+        "halcyon.replica.queue.large",
+        "Large reads, locks and commit chunks waiting for their tenant's turn",
+        r -> r.largeCalls().waiting());
     gauge(
         "halcyon.replica.intents",
         "Unresolved intents, at the leader",

@@ -3,6 +3,9 @@ package io.halcyon.node.replica.txn;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcClock;
+import io.halcyon.core.tenant.FairQueue;
+import io.halcyon.core.tenant.Tenant;
+import io.halcyon.core.tenant.WeightedTenant;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.replica.command.Command;
 import io.halcyon.node.replica.command.Reply;
@@ -10,17 +13,20 @@ import io.halcyon.node.replica.state.Ownership;
 import io.halcyon.node.replica.state.ReplicaData;
 import io.halcyon.node.replica.state.ReplicaRole;
 import io.halcyon.txn.participant.Request;
+import io.halcyon.txnwire.TenantTag;
 import io.halcyon.txnwire.TxnCodec;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The calls that wait for a shard's participant.
 ///
-/// The chunks of large commits wait in a queue of their own, undecoded, so that they delay neither
-/// the event loop nor short calls. The protocol tolerates that reordering as it does the network's.
+/// The chunks of large commits wait among the {@link LargeCalls}, undecoded, so that they delay
+/// neither the event loop nor short calls. So do large reads and locks while several tenants are
+/// active. The protocol tolerates that reordering as it does the network's.
 /// Reads, locks and chunks whose caller has given up are dropped.
 ///
 /// Thread-safe.
@@ -28,21 +34,30 @@ public final class ParticipantCallQueue {
   private static final int LARGE_BYTES = 16 << 10;
   private static final long RESIGNING_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  private static final Failure GIVEN_UP =
+  static final Failure GIVEN_UP =
       new Failure.DeadlineExceeded("the request timed out in the queue");
-
-  private record LargeCall(OpRequest request, Reply reply, long deadlineNanos) {}
 
   private final ReplicaRole role;
   private final ReplicaData data;
   private final HlcClock clock;
   private final Runnable flush;
   private final Queue<ParticipantCall> calls = new ConcurrentLinkedQueue<>();
-  private final Queue<LargeCall> large = new ConcurrentLinkedQueue<>();
+  private final LargeCalls large;
+  private final Consumer<Tenant> onTenant;
   private volatile OptionalLong resigningUntilNanos = OptionalLong.empty();
 
   /// @param flush starts a run of the shard's executor
-  public ParticipantCallQueue(ReplicaRole role, ReplicaData data, HlcClock clock, Runnable flush) {
+  /// @param wake starts one on another thread
+  /// @param onTenant told the tenant of each request
+  public ParticipantCallQueue(
+      ReplicaRole role,
+      ReplicaData data,
+      HlcClock clock,
+      Runnable flush,
+      Runnable wake,
+      Consumer<Tenant> onTenant) {
+    this.large = new LargeCalls(clock.physical(), wake);
+    this.onTenant = onTenant;
     this.role = role;
     this.data = data;
     this.clock = clock;
@@ -66,17 +81,54 @@ public final class ParticipantCallQueue {
                   + " bytes; split it"));
     } else if (refused != null) {
       reply.fail(refused);
-    } else if (request.bodyLength() > LARGE_BYTES
+    } else {
+      enqueue(request, reply);
+    }
+  }
+
+  private void enqueue(OpRequest request, Reply reply) {
+    WeightedTenant tenant =
+        TenantTag.read(request.buffer(), request.bodyOffset(), request.bodyLength());
+    onShortWork(tenant.tenant());
+    if (request.bodyLength() > LARGE_BYTES
         && TxnCodec.isCommitChunk(request.buffer(), request.bodyOffset(), request.bodyLength())
         && role.problem() == null) {
-      long deadline = nowNanos() + TimeUnit.MILLISECONDS.toNanos(request.deadlineMillis());
-      large.add(new LargeCall(request, reply, deadline));
-    } else {
-      ParticipantCall call = decode(request, reply);
-      if (call != null) {
-        submit(call);
-      }
+      large.add(tenant, reply, deadline(request), inTurn -> decode(request, inTurn));
+      return;
     }
+    ParticipantCall.Remote call = decode(request, reply);
+    if (call == null) {
+      return;
+    }
+    // Decoded calls of a lone tenant are spared the queue and its change of threads.
+    if (LargeCalls.isLarge(call.request())
+        && !tenant.tenant().equals(Tenant.SYSTEM)
+        && large.queue().isShared()
+        && role.problem() == null) {
+      large.add(tenant, call, deadline(request));
+      return;
+    }
+    if (call.request() instanceof Request.Release release) {
+      large.takeLocksOf(release.txn(), this::submit);
+    } else if (call.request() instanceof Request.Unlock unlock) {
+      large.takeLocksOf(unlock.txn(), this::submit);
+    }
+    submit(call);
+  }
+
+  private long deadline(OpRequest request) {
+    return nowNanos() + TimeUnit.MILLISECONDS.toNanos(request.deadlineMillis());
+  }
+
+  /// Records that a tenant is active at this shard and its node.
+  public void onShortWork(Tenant tenant) {
+    large.queue().onShortWork(tenant);
+    onTenant.accept(tenant);
+  }
+
+  /// Returns the queue of the large calls, for metrics.
+  public FairQueue fairQueue() {
+    return large.queue();
   }
 
   /// Records that the leader has asked another replica to take over because its disk hangs. It may
@@ -100,7 +152,7 @@ public final class ParticipantCallQueue {
   }
 
   /// Returns null if the call was refused.
-  private @Nullable ParticipantCall decode(OpRequest request, Reply reply) {
+  private ParticipantCall.@Nullable Remote decode(OpRequest request, Reply reply) {
     try {
       TxnCodec.Classified call =
           TxnCodec.decodeCall(request.buffer(), request.bodyOffset(), request.bodyLength());
@@ -140,7 +192,7 @@ public final class ParticipantCallQueue {
   }
 
   public boolean isEmpty() {
-    return calls.isEmpty() && large.isEmpty();
+    return calls.isEmpty() && !large.hasReady();
   }
 
   public boolean hasShort() {
@@ -148,7 +200,7 @@ public final class ParticipantCallQueue {
   }
 
   public boolean hasLarge() {
-    return !large.isEmpty();
+    return large.hasReady();
   }
 
   /// Returns the next short call; null if there is none.
@@ -170,18 +222,15 @@ public final class ParticipantCallQueue {
         || request instanceof Request.Refresh;
   }
 
-  /// Decodes the next chunk of a large commit. Returns null if there is none, or it was refused. A
+  /// Returns the next large call whose turn has come. Null if there is none, or it was refused. A
   /// dropped resolution is sent again by its coordinator, or left to the sweeper.
   public @Nullable ParticipantCall pollLarge() {
-    LargeCall next = large.poll();
-    if (next == null) {
-      return null;
-    }
-    if (next.reply().isAbandoned() || nowNanos() - next.deadlineNanos() > 0) {
-      next.reply().fail(GIVEN_UP);
-      return null;
-    }
-    return decode(next.request(), next.reply());
+    return large.poll();
+  }
+
+  /// Releases the slot of the last large call, which has proposed nothing.
+  public void releaseLarge() {
+    large.releasePolled();
   }
 
   public void failAll(Failure failure) {
@@ -189,9 +238,6 @@ public final class ParticipantCallQueue {
     while ((call = calls.poll()) != null) {
       ParticipantResponder.fail(call, failure);
     }
-    LargeCall next;
-    while ((next = large.poll()) != null) {
-      next.reply().fail(failure);
-    }
+    large.failAll(failure);
   }
 }
