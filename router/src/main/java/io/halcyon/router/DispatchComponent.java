@@ -4,7 +4,10 @@ import io.halcyon.core.hlc.ClockConfig;
 import io.halcyon.core.hlc.GuardedClock;
 import io.halcyon.core.hlc.HlcBound;
 import io.halcyon.core.hlc.HlcClock;
+import io.halcyon.router.activity.CarrierScheduler;
+import io.halcyon.router.activity.CpuQueue;
 import io.halcyon.router.dispatch.Dispatcher;
+import io.halcyon.router.dispatch.LoopTimer;
 import io.halcyon.router.dispatch.NodeConnections;
 import io.halcyon.router.kv.Admission;
 import io.halcyon.router.kv.KvRequestHandler;
@@ -32,7 +35,8 @@ record DispatchComponent(
     Transactions transactions,
     TransactionSessions txnSessions,
     ProgramExecutor programExecutor,
-    KvRequestHandler kvHandler) {
+    KvRequestHandler kvHandler,
+    CpuQueue cpu) {
 
   static DispatchComponent start(RouterContext context) {
     RouterConfig config = context.config();
@@ -82,6 +86,30 @@ record DispatchComponent(
         transactions,
         txnSessions,
         programExecutor,
-        kvHandler);
+        kvHandler,
+        cpuQueue(context, dispatcher));
+  }
+
+  private static CpuQueue cpuQueue(RouterContext context, Dispatcher dispatcher) {
+    ScheduledExecutorService loop = context.loops().next();
+    CpuQueue cpu =
+        new CpuQueue(
+            CarrierScheduler.usualCount(),
+            context.clock(),
+            dispatcher.weights()::of,
+            (task, nanos) -> LoopTimer.after(loop, nanos, task));
+    context
+        .metrics()
+        .gauge(
+            "halcyon.router.cpu.queue.waiting",
+            "Long statements waiting for their tenant's turn at the cores",
+            cpu.queue()::waiting);
+    context
+        .metrics()
+        .gauge(
+            "halcyon.router.cpu.queue.waited.seconds",
+            "Time that long statements have waited for their turns so far",
+            cpu.queue()::waitedSeconds);
+    return cpu;
   }
 }

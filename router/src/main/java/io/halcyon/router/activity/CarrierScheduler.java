@@ -5,6 +5,7 @@ import io.halcyon.router.dispatch.LoopTimer;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
 import jdk.management.VirtualThreadSchedulerMXBean;
 
 /// Prevents CPU-bound statements from starving other sessions
@@ -29,6 +30,7 @@ public final class CarrierScheduler implements AutoCloseable {
   private static final VirtualThreadSchedulerMXBean SCHEDULER =
       ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
   private static final int USUAL = SCHEDULER.getParallelism();
+  private static final AtomicBoolean SPARE_WANTED = new AtomicBoolean();
 
   private final ScheduledExecutorService loop;
   private volatile boolean probeWaits;
@@ -50,6 +52,17 @@ public final class CarrierScheduler implements AutoCloseable {
     return SCHEDULER.getParallelism();
   }
 
+  /// Returns the number of carriers of an idle process, which is that of its cores.
+  public static int usualCount() {
+    return USUAL;
+  }
+
+  /// Keeps carriers for short statements until the next tick, because long ones occupy the usual
+  /// ones. Callable from any thread.
+  static void keepSpare() {
+    SPARE_WANTED.set(true);
+  }
+
   private void later() {
     var _ = LoopTimer.after(loop, TICK.toNanos() * SystemClock.INSTANCE.slowdown(), this::tick);
   }
@@ -61,7 +74,8 @@ public final class CarrierScheduler implements AutoCloseable {
     later();
     int carriers = count();
     int taken = SCHEDULER.getMountedVirtualThreadCount();
-    int least = SystemClock.INSTANCE.lacksCpu() ? Math.min(MAX, USUAL + SPARE) : USUAL;
+    boolean spare = SPARE_WANTED.getAndSet(false) || SystemClock.INSTANCE.lacksCpu();
+    int least = spare ? Math.min(MAX, USUAL + SPARE) : USUAL;
     if (probeWaits) {
       if (carriers < MAX) {
         SCHEDULER.setParallelism(Math.min(MAX, carriers + 1 + carriers / 4));

@@ -5,12 +5,14 @@ import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.halcyon.rpc.trace.Tracing;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
+import io.halcyon.sql.statement.CpuYield;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The registry of this router's SQL sessions, for all protocols. Thread-safe.
 public final class OpenSessions {
@@ -22,6 +24,7 @@ public final class OpenSessions {
   final Supplier<String> router;
   private final IntConsumer onClosed;
   private final Map<Integer, OpenSession> open = new ConcurrentHashMap<>();
+  private volatile @Nullable CpuQueue cpu;
 
   /// @param router supplies this router's `host:port`
   /// @param onClosed called on a session's thread with its process id, before it is unlisted
@@ -42,12 +45,19 @@ public final class OpenSessions {
     this.router = router;
   }
 
+  /// Makes the long statements of later sessions take turns.
+  public void shareCpu(CpuQueue queue) {
+    cpu = queue;
+  }
+
   /// Registers a session that the calling thread serves. Closing the result also closes the
   /// session.
   ///
   /// @param client the client's host
   public OpenSession open(SqlSession session, String client, OpenSession.Control control) {
     OpenSession opened = new OpenSession(this, session, client, control);
+    CpuQueue queue = cpu;
+    CpuYield.use(queue == null ? null : queue.of(session.identity().tenant()));
     open.put(session.identity().processId(), opened);
     return opened;
   }
@@ -58,6 +68,8 @@ public final class OpenSessions {
   }
 
   void closed(int processId) {
+    CpuYield.beforeWait();
+    CpuYield.use(null);
     try {
       onClosed.accept(processId);
     } finally {

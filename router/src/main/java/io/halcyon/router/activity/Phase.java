@@ -11,7 +11,9 @@ public enum Phase {
   /// Waiting for other transactions and sessions: see {@link LockKind}.
   LOCK,
   /// Waiting for a commit or a load: logs, disks and the floor.
-  WRITE;
+  WRITE,
+  /// Waiting for its tenant's turn at the router's cores: see {@link CpuQueue}.
+  QUEUE;
 
   /// Returns the name used in logs and in the console.
   public String label() {

@@ -28,6 +28,7 @@ import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.fragment.PageCounts;
 import io.halcyon.sql.monitor.FanOut;
+import io.halcyon.sql.statement.CpuYield;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.WaitTimer;
 import java.time.Duration;
@@ -480,6 +481,9 @@ public final class RunningScan implements ShardScan {
   }
 
   private ShardResponse nextResponse() {
+    if (responses.isEmpty()) {
+      CpuYield.beforeWait();
+    }
     try {
       return responses.take();
     } catch (InterruptedException e) {

@@ -11,6 +11,9 @@ import io.halcyon.proto.internal.v1.ShardMultiGetRequest;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.trace.CurrentSpan;
+import io.halcyon.sql.statement.CpuYield;
+import io.halcyon.sql.statement.CurrentTenant;
+import io.halcyon.txnwire.TenantTag;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -72,7 +75,10 @@ public final class BlockingShardClient {
   /// Sends a read whose response is charged to a memory reservation.
   public CompletableFuture<CallResult> send(
       OpKind kind, Call call, int shard, long epoch, @Nullable MessageReservation reservation) {
-    byte[] body = call.toByteArray();
+    byte[] body =
+        kind == OpKind.READ_CALL
+            ? TenantTag.append(call.toByteArray(), dispatcher.weights().of(CurrentTenant.get()))
+            : call.toByteArray();
     CompletableFuture<CallResult> answered = new CompletableFuture<>();
     Completion whenDone =
         new Completion() {
@@ -128,6 +134,7 @@ public final class BlockingShardClient {
 
   /// Blocks the calling thread for the given time.
   public static void pause(Duration time) {
+    CpuYield.beforeWait();
     try {
       new CompletableFuture<Void>()
           .completeOnTimeout(null, time.toMillis(), TimeUnit.MILLISECONDS)
@@ -143,6 +150,7 @@ public final class BlockingShardClient {
   ///
   /// @throws HalcyonException if the call failed
   public static <T> T await(CompletableFuture<T> future) {
+    CpuYield.beforeWait();
     try {
       return future.get();
     } catch (InterruptedException e) {

@@ -68,6 +68,7 @@ public final class Dispatcher {
   private final Backoff backoff;
   private final RetryBudget budget = new RetryBudget();
   private final LeaderProbes probes;
+  private final TenantWeights weights = new TenantWeights();
   private final DispatchEvents events;
   private final Map<Long, WriteWindow> windows = new ConcurrentHashMap<>();
   private volatile @Nullable BlockerResolver blockerResolver;
@@ -442,6 +443,11 @@ public final class Dispatcher {
     return windows.values().stream().anyMatch(window -> window.backlog().compareTo(most) > 0)
         ? new Failure.Overloaded("too many large writes are queued for the shards", most)
         : null;
+  }
+
+  /// Returns the weights with which requests wait in the nodes' fair queues.
+  public TenantWeights weights() {
+    return weights;
   }
 
   /// Returns this router's memory pool for large messages.

@@ -2,6 +2,7 @@ package io.halcyon.router.pgwire;
 
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.rpc.memory.MessageReservation;
+import io.halcyon.sql.statement.CpuYield;
 import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -33,6 +34,7 @@ final class ClientStallMonitor {
   }
 
   private @Nullable MessageReservation markStalled() {
+    CpuYield.beforeWait();
     OpenSession open = session;
     if (open == null) {
       return null;

@@ -145,11 +145,9 @@ final class PostgresConnection implements OpenSession.Control {
         var authentication = new Authentication(access, reader, writer);
         LoginMethod method = authentication.method(parameters.user(), socket);
         login.claim(parameters, method);
-        try (var _ = server.admit()) {
-          login.setAuthenticated(authentication.authenticate(parameters.user(), method, socket));
-          socket.setSoTimeout(0);
-          serve(parameters, login);
-        }
+        login.setAuthenticated(authentication.authenticate(parameters.user(), method, socket));
+        socket.setSoTimeout(0);
+        serve(parameters, login);
       }
     } catch (ClientGone | IOException e) {
       login.ended(e);
@@ -276,7 +274,8 @@ final class PostgresConnection implements OpenSession.Control {
                 parameters.database(),
                 parameters.settings(),
                 processId,
-                this)) {
+                this);
+        var _ = server.admit(open.session())) {
       SqlSession opened = open.session();
       session = opened;
       opened.settings().connectionsMax(server.config().connectionsMax());

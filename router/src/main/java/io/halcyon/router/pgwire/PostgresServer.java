@@ -2,10 +2,13 @@ package io.halcyon.router.pgwire;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.tenant.FairShare;
 import io.halcyon.router.replication.WalSenders;
+import io.halcyon.router.sql.SessionSlots;
 import io.halcyon.router.sql.SqlServices;
 import io.halcyon.rpc.tls.Tls;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.session.SqlSession;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -14,7 +17,6 @@ import java.net.SocketException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,8 +27,8 @@ public final class PostgresServer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(PostgresServer.class);
   private static final int BACKLOG = 256;
 
-  /// Extra connections beyond the session limit, so that cancel requests get through when the limit
-  /// is reached.
+  /// Connections that may be logging in beyond the session limit, so that cancel requests and
+  /// administrators get through when it is reached.
   private static final int SPARE = 128;
 
   /// The services that connections use.
@@ -40,14 +42,15 @@ public final class PostgresServer implements AutoCloseable {
   private final Services services;
   private final ServerSocket listening;
   private final Map<Integer, PostgresConnection> connections = new ConcurrentHashMap<>();
-  private final Semaphore slots;
+  private final SessionSlots slots;
+  private final Logins logins = new Logins();
   private volatile boolean closed;
 
   private PostgresServer(PostgresConfig config, Services services, ServerSocket listening) {
     this.config = config;
     this.services = services;
     this.listening = listening;
-    this.slots = new Semaphore(config.connectionsMax());
+    this.slots = new SessionSlots(config.connectionsMax());
   }
 
   /// Starts to serve.
@@ -82,7 +85,7 @@ public final class PostgresServer implements AutoCloseable {
 
   /// Returns how many connections count against the limit.
   public int connectionCount() {
-    return config.connectionsMax() - slots.availablePermits();
+    return slots.count();
   }
 
   PostgresConfig config() {
@@ -93,22 +96,21 @@ public final class PostgresServer implements AutoCloseable {
     return services;
   }
 
-  /// One session's slot in the connection limit.
-  interface ConnectionSlot extends AutoCloseable {
-    @Override
-    void close();
-  }
-
-  /// @throws SqlError 53300 if no slot is free
-  ConnectionSlot admit() {
-    if (!slots.tryAcquire()) {
+  /// Counts a session that has logged in against the limit.
+  ///
+  /// @throws SqlError 53300 if its tenant gets no further slot, or its login was displaced
+  SessionSlots.Slot admit(SqlSession session) {
+    SessionSlots.Slot slot =
+        logins.finish(session.identity().processId()) ? slots.tryAcquire(session) : null;
+    if (slot == null) {
       throw tooMany();
     }
-    return slots::release;
+    return slot;
   }
 
   static SqlError tooMany() {
     return new SqlError(SqlState.TOO_MANY_CONNECTIONS, "sorry, too many clients already")
+        .withDetail(FairShare.RESERVE_NOTE)
         .withHint("Raise router.postgres.connections-max, or use a pool.");
   }
 
@@ -130,10 +132,16 @@ public final class PostgresServer implements AutoCloseable {
     int processId = services.sql().processIds().getAsInt();
     int secret = (int) Randomness.identity();
     PostgresConnection connection = new PostgresConnection(this, socket, processId, secret);
-    if (connections.size() - SPARE >= config.connectionsMax()) {
+    // A displaced connection stays until its thread has noticed.
+    long beyond = (long) connections.size() - Math.max(config.connectionsMax(), slots.count());
+    if (beyond >= 2 * SPARE) {
       connection.refuse();
       return;
     }
+    if (beyond >= SPARE) {
+      logins.displaceOldest();
+    }
+    logins.begin(processId, connection::disconnect);
     connections.put(processId, connection);
     if (closed) {
       // The connection was accepted during `close`, which may have missed it.
@@ -145,6 +153,7 @@ public final class PostgresServer implements AutoCloseable {
           try {
             connection.run();
           } finally {
+            var _ = logins.finish(processId);
             connections.remove(processId);
           }
         });

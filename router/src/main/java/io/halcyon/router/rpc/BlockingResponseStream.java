@@ -5,6 +5,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.sql.context.Client.ClientGone;
+import io.halcyon.sql.statement.CpuYield;
 import java.io.EOFException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -61,6 +62,7 @@ final class BlockingResponseStream<A> {
         if (reservation != null) {
           reservation.markStalled(this::abandon);
         }
+        CpuYield.beforeWait();
         changed.await();
       }
       if (gone) {

@@ -21,6 +21,7 @@ import io.halcyon.sql.parser.Script;
 import io.halcyon.sql.parser.Scripts;
 import io.halcyon.sql.session.SessionState;
 import io.halcyon.sql.session.SqlSession;
+import io.halcyon.sql.statement.CpuYield;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.type.SqlType;
 import java.io.EOFException;
@@ -32,6 +33,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +55,7 @@ public final class GrpcSqlSession implements OpenSession.Control {
   private final Consumer<String> errors;
   private final int processId;
   private final int sessionsMax;
+  private final Function<SqlSession, SessionSlots.Slot> slots;
   private final Caller caller;
   private final ClientConnection connection;
   // Bounded by the call's flow control. An empty element marks the end of the stream.
@@ -79,6 +82,7 @@ public final class GrpcSqlSession implements OpenSession.Control {
 
   private long lastId;
 
+  /// @param slots returns a session's slot, or throws a `HalcyonException`
   GrpcSqlSession(
       SqlResponseSink sink,
       SqlServices services,
@@ -86,9 +90,11 @@ public final class GrpcSqlSession implements OpenSession.Control {
       Caller caller,
       ClientConnection connection,
       int sessionsMax,
+      Function<SqlSession, SessionSlots.Slot> slots,
       int notificationBytesMax,
       Consumer<String> errors) {
     this.sessionsMax = sessionsMax;
+    this.slots = slots;
     this.errors = errors;
     this.caller = caller;
     this.connection = connection;
@@ -230,7 +236,8 @@ public final class GrpcSqlSession implements OpenSession.Control {
       send(first.getId(), SqlEnd.newBuilder().setError(Errors.detail(e, "")).build());
       return;
     }
-    try (openSession) {
+    try (openSession;
+        var _ = slots.apply(openSession.session())) {
       SqlSession session = openSession.session();
       session.settings().connectionsMax(sessionsMax);
       if (open.getNotifications()) {
@@ -247,6 +254,7 @@ public final class GrpcSqlSession implements OpenSession.Control {
 
   /// Waits for the client's next request; null at the end of the session.
   private @Nullable SqlRequest next() {
+    CpuYield.beforeWait();
     try {
       SqlRequest request = requests.take().orElse(null);
       if (disconnected) {

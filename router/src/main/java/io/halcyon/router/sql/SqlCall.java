@@ -41,6 +41,7 @@ public final class SqlCall implements OpenSession.Control {
   private final ClientConnection connection;
   private final SqlServices services;
   private final CallSessionPool pool;
+  private final SessionSlots slots;
   private final TransactionStorage storage;
   private @Nullable Outcome outcome;
   private volatile boolean cancelled;
@@ -56,12 +57,14 @@ public final class SqlCall implements OpenSession.Control {
       ClientConnection connection,
       SqlServices services,
       CallSessionPool pool,
+      SessionSlots slots,
       TransactionStorage storage) {
     this.request = request;
     this.caller = caller;
     this.connection = connection;
     this.services = services;
     this.pool = pool;
+    this.slots = slots;
     this.storage = storage;
   }
 
@@ -93,15 +96,21 @@ public final class SqlCall implements OpenSession.Control {
   Outcome run(String traceparent) {
     try (var _ = services.access().acquireSessionSlot(caller)) {
       TextValidation.require(request.getUser(), request.getDatabase(), request.getSettingsMap());
-      return runIn(
+      CallSession pooled =
           pool.take(
               new CallSession.Key(
                   SqlServices.named(caller, request.getUser()),
                   connection.client(),
                   connection.server(),
                   request.getDatabase(),
-                  request.getSettingsMap())),
-          traceparent);
+                  request.getSettingsMap()));
+      try (var slot = slots.tryAcquire(pooled.session())) {
+        if (slot == null) {
+          pool.put(pooled);
+          throw new SqlError(SqlState.TOO_MANY_CONNECTIONS, SqlSessions.tooMany(slots).message());
+        }
+        return runIn(pooled, traceparent);
+      }
     } catch (SqlError e) {
       return failed(e);
     } catch (HalcyonException e) {

@@ -4,6 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.tenant.FairShare;
 import io.halcyon.proto.v1.SqlExecuteRequest;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
@@ -12,7 +13,9 @@ import io.halcyon.router.txn.sql.TransactionStorage;
 import io.halcyon.rpc.CallGuard;
 import io.halcyon.sql.context.ClientConnection;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.session.SqlSession;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -25,6 +28,9 @@ import java.util.function.LongPredicate;
 public final class SqlSessions {
   private static final Duration RETRY_AFTER = Duration.ofMillis(500);
 
+  /// More than the share of an administrator at the default limit.
+  private static final int BEYOND_LIMIT_MAX = 64;
+
   private final SqlConfig config;
   private final int notificationBytesMax;
   private final SqlServices services;
@@ -33,6 +39,9 @@ public final class SqlSessions {
   private final Set<SqlCall> calls = ConcurrentHashMap.newKeySet();
   private final TransactionStorage storage;
   private final CallSessionPool pool;
+  private final SessionSlots slots;
+  // By user, the sessions that began when the limit had been reached.
+  private final Map<String, Integer> beyondLimit = new ConcurrentHashMap<>();
   private final ScheduledExecutorService timers;
   private volatile boolean closed;
 
@@ -49,6 +58,7 @@ public final class SqlSessions {
       Consumer<String> errors) {
     this.storage = storage;
     this.timers = timers;
+    this.slots = new SessionSlots(config.sessionsMax());
     this.pool = new CallSessionPool(services, isLeased, config.sessionsMax());
     this.notificationBytesMax = notificationBytesMax;
     this.errors = errors;
@@ -61,7 +71,7 @@ public final class SqlSessions {
   /// @throws HalcyonException `Overloaded` if there are too many sessions, `Unavailable` during
   ///   shutdown
   public GrpcSqlSession open(SqlResponseSink sink, Caller caller, ClientConnection connection) {
-    requireRoom();
+    SessionSlots.Slot room = requireRoom(caller.name());
     Access access = services.access();
     int number = services.processIds().getAsInt();
     GrpcSqlSession grpcSession =
@@ -72,6 +82,7 @@ public final class SqlSessions {
             caller,
             connection,
             config.sessionsMax(),
+            this::requireSlot,
             notificationBytesMax,
             errors);
     open.add(grpcSession);
@@ -91,6 +102,7 @@ public final class SqlSessions {
             sink.fail(e.failure());
           } finally {
             open.remove(grpcSession);
+            room.close();
           }
         });
     return grpcSession;
@@ -106,14 +118,15 @@ public final class SqlSessions {
       ClientConnection connection,
       String traceparent,
       Consumer<SqlCall.Outcome> done) {
+    SessionSlots.Slot room;
     try {
-      requireRoom();
+      room = requireRoom(caller.name());
     } catch (HalcyonException e) {
       String state = closed ? SqlState.CANNOT_CONNECT_NOW : SqlState.TOO_MANY_CONNECTIONS;
       done.accept(SqlCall.failed(new SqlError(state, e.failure().message())));
       return () -> {};
     }
-    SqlCall call = new SqlCall(request, caller, connection, services, pool, storage);
+    SqlCall call = new SqlCall(request, caller, connection, services, pool, slots, storage);
     calls.add(call);
     CallGuard.startThread(
         "halcyon-sql-call",
@@ -123,6 +136,7 @@ public final class SqlSessions {
             outcome = call.run(traceparent);
           } finally {
             calls.remove(call);
+            room.close();
           }
           if (outcome instanceof SqlCall.Outcome.Failed(var error)) {
             errors.accept(error.getCode());
@@ -132,17 +146,44 @@ public final class SqlSessions {
     return call::cancel;
   }
 
-  private void requireRoom() {
+  /// Lets a session start to log in, and returns what must be closed when it ends. Beyond the limit
+  /// each user has a bound of its own, so that none can keep another from logging in.
+  private SessionSlots.Slot requireRoom(String user) {
     if (closed) {
       throw new HalcyonException(new Failure.Unavailable("the router is shutting down"));
     }
-    if (count() >= config.sessionsMax()) {
-      errors.accept(SqlState.TOO_MANY_CONNECTIONS);
-      throw new HalcyonException(
-          new Failure.Overloaded(
-              "%d sessions of SQL are open already (router.sql.sessions-max)".formatted(count()),
-              RETRY_AFTER));
+    if (count() < config.sessionsMax()) {
+      return () -> {};
     }
+    // Names that need no login are the client's choice, so they share one bound.
+    String name = services.access().isOpen() ? "" : user;
+    SessionSlots.Slot counted =
+        () -> beyondLimit.computeIfPresent(name, (_, count) -> count == 1 ? null : count - 1);
+    if (beyondLimit.merge(name, 1, Integer::sum) > BEYOND_LIMIT_MAX) {
+      counted.close();
+      throw refusal();
+    }
+    return counted;
+  }
+
+  private SessionSlots.Slot requireSlot(SqlSession session) {
+    SessionSlots.Slot slot = slots.tryAcquire(session);
+    if (slot == null) {
+      throw refusal();
+    }
+    return slot;
+  }
+
+  private HalcyonException refusal() {
+    errors.accept(SqlState.TOO_MANY_CONNECTIONS);
+    return new HalcyonException(tooMany(slots));
+  }
+
+  static Failure tooMany(SessionSlots slots) {
+    return new Failure.Overloaded(
+        "%d sessions of SQL are open already (router.sql.sessions-max). %s"
+            .formatted(slots.count(), FairShare.RESERVE_NOTE),
+        RETRY_AFTER);
   }
 
   /// Returns the event loop for the timers of sessions.

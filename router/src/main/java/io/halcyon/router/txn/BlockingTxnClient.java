@@ -12,6 +12,7 @@ import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.trace.CurrentSpan;
 import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.statement.CpuYield;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.TxnCommand;
 import io.halcyon.txn.coordinator.TxnResult;
@@ -333,6 +334,9 @@ public final class BlockingTxnClient {
   }
 
   public static <T> T await(CompletableFuture<T> future) {
+    if (!future.isDone()) {
+      CpuYield.beforeWait();
+    }
     try {
       return future.get();
     } catch (InterruptedException e) {

@@ -1,6 +1,7 @@
 package io.halcyon.router.txn;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.txn.shard.MeteredCalls;
 import io.halcyon.router.txn.shard.RingRouting;
@@ -9,6 +10,7 @@ import io.halcyon.rpc.Bugs;
 import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.sql.monitor.FanOut;
+import io.halcyon.sql.statement.CurrentTenant;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.Effect;
 import io.halcyon.txn.coordinator.Input;
@@ -48,6 +50,7 @@ public final class ShardRequests {
   private @Nullable MessageReservation reservation;
   private TraceSpan span = TraceSpan.NONE;
   private boolean ownsSpan;
+  private volatile Tenant tenant = CurrentTenant.get();
 
   ShardRequests(
       TransactionDriver driver,
@@ -68,6 +71,12 @@ public final class ShardRequests {
   /// command.
   public void setFanOut(@Nullable FanOut counter) {
     fanOut = counter;
+  }
+
+  /// Sets the tenant of a transaction that another thread than its owner has begun. Callable from
+  /// any thread, before the first command.
+  public void setTenant(Tenant owner) {
+    tenant = owner;
   }
 
   /// Sets the meter that counts later read and lock requests.
@@ -144,6 +153,11 @@ public final class ShardRequests {
           .strand()
           .execute(() -> cancelled = driver.isFinished() || !coordinator.isPending(send.call()));
       return !cancelled && !isHeartbeat(send.request());
+    }
+
+    @Override
+    public Tenant tenant() {
+      return tenant;
     }
 
     @Override

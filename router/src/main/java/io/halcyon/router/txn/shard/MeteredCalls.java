@@ -1,6 +1,7 @@
 package io.halcyon.router.txn.shard;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.txn.coordinator.Effect;
@@ -23,6 +24,11 @@ public final class MeteredCalls {
       @Override
       public void onLockWait(long millis) {
         reply.onLockWait(millis);
+      }
+
+      @Override
+      public Tenant tenant() {
+        return reply.tenant();
       }
 
       @Override

@@ -3,6 +3,7 @@ package io.halcyon.router.txn.shard;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.router.dispatch.Completion;
@@ -14,6 +15,7 @@ import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txnwire.LoadClass;
+import io.halcyon.txnwire.TenantTag;
 import io.halcyon.txnwire.TxnCodec;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
@@ -28,6 +30,11 @@ public final class TxnShardClient {
     /// Returns the span of the request.
     default TraceSpan span() {
       return TraceSpan.NONE;
+    }
+
+    /// Returns the tenant for which the request is sent.
+    default Tenant tenant() {
+      return Tenant.SYSTEM;
     }
 
     void onResponse(Response response);
@@ -142,7 +149,9 @@ public final class TxnShardClient {
       int staleMillis) {
     byte[] body;
     try {
-      body = TxnCodec.encode(request, loadClass);
+      body =
+          TenantTag.append(
+              TxnCodec.encode(request, loadClass), dispatcher.weights().of(reply.tenant()));
     } catch (HalcyonException e) {
       reply.onFailure(e.failure());
       return;

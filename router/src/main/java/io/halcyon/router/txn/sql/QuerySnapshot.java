@@ -2,6 +2,7 @@ package io.halcyon.router.txn.sql;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.Phase;
 import io.halcyon.router.activity.RunningStatement;
@@ -21,6 +22,7 @@ import io.halcyon.rpc.trace.CurrentSpan;
 import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.monitor.FanOut;
+import io.halcyon.sql.statement.CurrentTenant;
 import io.halcyon.sql.storage.ReadObserver;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.StorageSnapshot;
@@ -58,6 +60,7 @@ final class QuerySnapshot implements StorageSnapshot, UncoordinatedQuery {
   private final SnapshotReader reader;
   private final int session;
   private final @Nullable FanOut fanOut = OpenSession.fanOutOfThread();
+  private final Tenant owner = CurrentTenant.get();
   private final long startMillis;
   private final int staleMillis;
   private boolean registered;
@@ -226,6 +229,12 @@ final class QuerySnapshot implements StorageSnapshot, UncoordinatedQuery {
 
     /// Called on the session's thread, when the request is sent.
     @Override
+    public Tenant tenant() {
+      return CurrentTenant.get();
+    }
+
+    /// Called on the session's thread, when the request is sent.
+    @Override
     public TraceSpan span() {
       return CurrentSpan.get();
     }
@@ -289,6 +298,7 @@ final class QuerySnapshot implements StorageSnapshot, UncoordinatedQuery {
                 isolation,
                 reader.readAt()),
             new TransactionMetadata("", "sql", isolation, true, session, staleMillis));
+    driver.requests().setTenant(owner);
     var begun =
         new DistributedTransaction(
             transactions, driver, bulk, () -> 0, fanOut, OpenSession::reservationOfThread, null);

@@ -6,6 +6,7 @@ import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.statement.CpuYield;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -73,6 +74,7 @@ public record LockWaitTimeout(
 
   /// Sleeps between two polls.
   public static void sleep(Duration time) {
+    CpuYield.beforeWait();
     try {
       var _ = new CountDownLatch(1).await(time.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {

@@ -5,6 +5,7 @@ import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.context.SessionClock;
 import io.halcyon.sql.engine.lock.AdvisoryLocks;
 import io.halcyon.sql.engine.sequence.SessionSequences;
+import io.halcyon.sql.statement.CpuYield;
 import io.halcyon.sql.text.scalar.Calendar;
 
 /// The router's clock, with its readings recorded for a replay.
@@ -48,6 +49,7 @@ record DistributedClock(
     long begun = clock.monotonicNanos();
     while (clock.monotonicNanos() - begun < seconds * 1e9) {
       statement.requireNotCancelled();
+      CpuYield.beforeWait();
       locks.pause(1 + (long) Math.min(PAUSE_MILLIS_MAX, seconds * 1_000));
     }
   }

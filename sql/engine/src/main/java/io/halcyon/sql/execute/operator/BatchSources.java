@@ -9,6 +9,7 @@ import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.RowByRowRetry;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.SizeEstimator;
+import io.halcyon.sql.statement.CpuYield;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
@@ -128,13 +129,18 @@ public final class BatchSources {
     };
   }
 
-  /// Returns a source that throws once its statement is cancelled or times out.
+  /// Returns a source that throws once its statement is cancelled or times out. Its batches are
+  /// yield points.
   public static BatchSource cancellable(BatchSource input, MemoryBudget statement) {
     return new BatchSource() {
       @Override
       public @Nullable Batch next() {
         statement.checkNotCancelled();
-        return input.next();
+        Batch batch = input.next();
+        if (batch != null) {
+          CpuYield.beforeBatch(batch.size());
+        }
+        return batch;
       }
 
       @Override
