@@ -1,0 +1,246 @@
+package io.halcyon.integration.sql.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.halcyon.client.HalcyonClient;
+import io.halcyon.client.SqlOptions;
+import io.halcyon.client.SqlSession;
+import io.halcyon.core.testing.Eventually;
+import io.halcyon.testkit.Jdbc;
+import io.halcyon.proto.v1.SqlExecuteRequest;
+import io.halcyon.proto.v1.SqlGrpc;
+import io.halcyon.router.ListenConfig;
+import io.halcyon.router.Router;
+import io.halcyon.router.RouterConfig;
+import io.halcyon.router.pgwire.PostgresConfig;
+import io.halcyon.router.sql.SqlConfig;
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// What other tenants and an administrator can still do beside a tenant that takes all it gets.
+@Timeout(300)
+class NoisyTenantIT {
+  private static final int SESSIONS_MAX = 20;
+
+  /// The limit less the reserve.
+  private static final int LONE_SHARE = 18;
+
+  private static final String ENDLESS =
+      "SELECT count(md5(g::text)) FROM generate_series(1, 1000000000000) g";
+
+  private static EmbeddedCluster cluster;
+  private static Router small;
+
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final List<AutoCloseable> open = new ArrayList<>();
+
+  @BeforeAll
+  static void start() throws Exception {
+    cluster = Halcyon.cluster(1).readyWithin(Duration.ofMinutes(2)).start();
+    try (Connection admin = Jdbc.connect(cluster)) {
+      Jdbc.run(
+          admin,
+          "CREATE USER noisy",
+          "CREATE USER quiet",
+          "CREATE DATABASE noisy OWNER noisy",
+          "CREATE DATABASE quiet OWNER quiet");
+    }
+    small = Router.start(withFewSessions());
+  }
+
+  private static RouterConfig withFewSessions() {
+    PostgresConfig postgres = PostgresConfig.DEFAULT;
+    SqlConfig sql = SqlConfig.DEFAULT;
+    return RouterConfig.DEFAULT
+        .withContacts(
+            cluster.ports().nodes().stream().map(node -> "127.0.0.1:" + node.rpc()).toList())
+        .withListen(new ListenConfig("127.0.0.1", 0, 0, 0))
+        .withPostgres(
+            new PostgresConfig(
+                true,
+                SESSIONS_MAX,
+                postgres.messageBytesMax(),
+                postgres.notificationBytesMax(),
+                Duration.ofMinutes(5),
+                postgres.keepAlive()))
+        .withSql(
+            new SqlConfig(
+                SESSIONS_MAX,
+                sql.statementBytesMax(),
+                sql.memoryBytesMax(),
+                null,
+                sql.spillBytesMax(),
+                sql.catalogLease(),
+                sql.jobLease(),
+                sql.statistics(),
+                sql.defaultIsolation(),
+                sql.spread(),
+                sql.replication()));
+  }
+
+  @AfterAll
+  static void stop() {
+    small.close();
+    cluster.close();
+  }
+
+  @AfterEach
+  void endSessions() throws Exception {
+    try (Connection admin = Jdbc.connect(cluster)) {
+      String others = " FROM pg_stat_activity WHERE pid <> pg_backend_pid()";
+      Eventually.holds(
+          "all sessions have ended",
+          () -> Jdbc.rows(admin, "SELECT pg_terminate_backend(pid)" + others).isEmpty());
+    }
+    for (AutoCloseable each : open) {
+      each.close();
+    }
+    threads.close();
+  }
+
+  /// Connects a user to the database of the same name.
+  private Connection connect(String address, String user) throws SQLException {
+    Connection connection = Jdbc.connectToDatabase(address, user, "user=" + user);
+    open.add(connection);
+    return connection;
+  }
+
+  private Future<?> start(Connection connection, String... statements) {
+    return threads.submit(() -> {
+      Jdbc.run(connection, statements);
+      return null;
+    });
+  }
+
+  @Test
+  void aTenantCannotTakeEveryConnectionNorStalledLoginsKeepOthersOut() throws Exception {
+    String address = small.postgresAddress();
+    for (int i = 0; i < LONE_SHARE; i++) {
+      var _ = connect(address, "noisy");
+    }
+    Jdbc.failsWith("53300", () -> connect(address, "noisy"));
+    openSilentConnections(address, 200);
+
+    assertThat(Jdbc.rows(connect(address, "quiet"), "SELECT 1")).containsExactly("1");
+    Connection admin = connect(address, "halcyon");
+
+    Jdbc.run(admin, "ALTER DATABASE noisy SET halcyon.weight = 10");
+    assertThat(
+            Jdbc.rows(
+                admin,
+                "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'noisy'"))
+        .hasSize(LONE_SHARE);
+  }
+
+  private void openSilentConnections(String address, int count) throws IOException {
+    int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+    for (int i = 0; i < count; i++) {
+      open.add(new Socket(InetAddress.getByName("127.0.0.1"), port));
+    }
+  }
+
+  private static SqlExecuteRequest.Builder as(String user, String sql) {
+    return SqlCaller.request(sql).setUser(user).setDatabase(user);
+  }
+
+  @Test
+  void aTenantCannotTakeEveryGrpcSession() throws Exception {
+    SqlCaller caller = new SqlCaller(small.grpcAddress(), null);
+    open.add(caller);
+    for (int i = 0; i < LONE_SHARE; i++) {
+      var _ =
+          SqlGrpc.newFutureStub(caller.channel())
+              .execute(as("noisy", "SELECT pg_sleep(600)").build());
+    }
+    String noisy = " FROM pg_stat_activity WHERE usename = 'noisy' AND state = 'active'";
+    Eventually.isEqualTo(
+        "the sleeping calls", () -> caller.value("SELECT count(*)" + noisy), "" + LONE_SHARE);
+    caller.fails("53300", as("noisy", "SELECT 1"));
+
+    HalcyonClient client = HalcyonClient.connect(small.grpcAddress());
+    open.add(client);
+    try (SqlSession quiet = client.sql().with(new SqlOptions("quiet", "quiet", Map.of())).open();
+        SqlSession admin = client.sql().open()) {
+      assertThat(quiet.query("SELECT 1")).hasSize(1);
+      assertThat(caller.value("SELECT count(*)" + noisy)).isEqualTo("" + LONE_SHARE);
+      admin.update("ALTER ROLE noisy SET halcyon.weight = 10");
+      assertThat(admin.query("SELECT pg_cancel_backend(pid)" + noisy)).hasSize(LONE_SHARE);
+    }
+  }
+
+  @Test
+  void statementsThatWaitForTheCpuAreShownAndCanBeCancelledOrTimeOut() throws Exception {
+    String address = cluster.routerPostgresAddress();
+    List<Future<?>> endless = new ArrayList<>();
+    for (int i = 0; i < Runtime.getRuntime().availableProcessors() + 4; i++) {
+      endless.add(start(connect(address, "noisy"), ENDLESS));
+    }
+    Connection admin = connect(address, "halcyon");
+    String noisy = " FROM pg_stat_activity WHERE usename = 'noisy' AND state = 'active'";
+    Eventually.isEqualTo(
+        "the running statements",
+        () -> Jdbc.rows(admin, "SELECT count(*), bool_or(wait_event = 'FairQueue')" + noisy, " "),
+        List.of(endless.size() + " t"));
+
+    assertThat(Jdbc.rows(connect(address, "quiet"), ENDLESS.replace("1000000000000", "50000")))
+        .containsExactly("50000");
+    Jdbc.failsWith(
+        "57014", () -> Jdbc.run(connect(address, "noisy"), "SET statement_timeout = 200", ENDLESS));
+    assertThat(Jdbc.rows(admin, "SELECT pg_cancel_backend(pid)" + noisy)).hasSize(endless.size());
+
+    for (Future<?> statement : endless) {
+      assertThatThrownBy(statement::get).hasMessageContaining("canceling statement");
+    }
+  }
+
+  @Test
+  void bulkWritersThatWaitForEachOtherOnTwoRoutersAllFinish() throws Exception {
+    Connection owner = connect(cluster.routerPostgresAddress(), "noisy");
+    Connection quiet = connect(small.postgresAddress(), "quiet");
+    Jdbc.run(
+        owner,
+        "CREATE TABLE big (id int PRIMARY KEY, n int)",
+        "INSERT INTO big SELECT g, 0 FROM generate_series(1, 1500) g");
+    Jdbc.run(quiet, "CREATE TABLE small (id int PRIMARY KEY, n int)", "INSERT INTO small SELECT 1, 0");
+    List<Future<?>> writers = new ArrayList<>();
+    for (int i = 0; i < 6; i++) {
+      String address = i % 2 == 0 ? small.postgresAddress() : cluster.routerPostgresAddress();
+      writers.add(
+          start(
+              connect(address, "noisy"),
+              "BEGIN ISOLATION LEVEL READ COMMITTED",
+              "UPDATE big SET n = n + 1",
+              "SELECT sum(n) FROM big",
+              "COMMIT"));
+    }
+
+    int updates = 0;
+    for (; !writers.stream().allMatch(Future::isDone); updates++) {
+      Jdbc.run(quiet, "UPDATE small SET n = n + 1 WHERE id = 1");
+    }
+
+    for (Future<?> writer : writers) {
+      writer.get();
+    }
+    assertThat(Jdbc.rows(owner, "SELECT min(n), max(n) FROM big", " ")).containsExactly("6 6");
+    assertThat(Jdbc.rows(quiet, "SELECT n FROM small")).containsExactly("" + updates);
+  }
+}
