@@ -24,16 +24,16 @@ final class AlterSystem {
 
     String name = statement.name() == null ? null : statement.name().toLowerCase(Locale.ROOT);
     String value = null;
-      if (!executor.lookUp(context -> context.services().privileges().superuser())) {
-        throw new SqlError(
-            SqlState.INSUFFICIENT_PRIVILEGE, "must be a superuser to run ALTER SYSTEM");
-      }
-      if (name != null && statement.values().isEmpty()) {
-        SystemSettingRules.requireAlterable(name);
-      } else if (name != null) {
-        value = SystemSettingRules.checked(name, SettingText.of(name, statement.values()));
-      }
-      settings.system().alter(name, value);
+    if (!executor.lookUp(context -> context.services().privileges().superuser())) {
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE, "must be a superuser to run ALTER SYSTEM");
+    }
+    if (name != null && statement.values().isEmpty()) {
+      SystemSettingRules.requireAlterable(name);
+    } else if (name != null) {
+      value = SystemSettingRules.checked(name, SettingText.of(name, statement.values()));
+    }
+    settings.system().alter(name, value);
     settings.refresh();
   }
 }

@@ -1,9 +1,9 @@
 package io.halcyon.sql.statement;
 
-import io.halcyon.sql.auth.audit.SessionAudit;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.auth.audit.SessionAudit;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.error.SqlError;

@@ -1,10 +1,10 @@
 package io.halcyon.sql.kernel;
 
-import io.halcyon.sql.context.SessionServices;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionRandom;
+import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.SnapshotName;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Extension;

@@ -1,6 +1,5 @@
 package io.halcyon.sql.printer;
 
-import org.jspecify.annotations.Nullable;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.lexer.Keyword;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Prints the named settings of all kinds of option lists.
 final class OptionPrinter {

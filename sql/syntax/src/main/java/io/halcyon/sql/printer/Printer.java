@@ -1,9 +1,9 @@
 package io.halcyon.sql.printer;
 
-import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.MaintenanceStatement;
+import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.RoleStatement;

@@ -1,6 +1,5 @@
 package io.halcyon.sql.printer;
 
-import java.util.Objects;
 import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.SessionStatement;
@@ -9,6 +8,7 @@ import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TransactionStatement;
 import io.halcyon.sql.ast.TransactionStatement.Mode;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.halcyon.sql.printer;
 
-import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.OperatorName;
+import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TableRef;

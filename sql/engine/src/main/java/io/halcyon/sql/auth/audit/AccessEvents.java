@@ -112,7 +112,8 @@ public final class AccessEvents {
     for (Use use : all) {
       if (use.granted) {
         events.add(
-            event(use.written ? AuditClass.WRITE : AuditClass.READ, action, List.of(use), "object"));
+            event(
+                use.written ? AuditClass.WRITE : AuditClass.READ, action, List.of(use), "object"));
       }
     }
     List<List<Use>> groups =

@@ -1,6 +1,5 @@
 package io.halcyon.sql.auth.audit;
 
-import io.halcyon.sql.ast.Option;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.DataStatement;
@@ -10,6 +9,7 @@ import io.halcyon.sql.ast.MaintenanceStatement.StartJob;
 import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
+import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.RoleSpec;

@@ -35,7 +35,8 @@ final class CronCalls {
       String value = String.valueOf(arguments[i]);
       switch (name) {
         case "job_name", "job_id" -> job = plain(value);
-        case "schedule", "database", "username", "active" -> given.add(name + " => " + plain(value));
+        case "schedule", "database", "username", "active" ->
+            given.add(name + " => " + plain(value));
         default -> given.add(name + " => " + AuditText.ofScript(value));
       }
     }

@@ -98,8 +98,10 @@ final class PendingOutcomes {
           with(
               details,
               Map.of(
-                  "positions", firstOverflowing + "-" + count,
-                  "rolled_back", String.join(",", ranges))));
+                  "positions",
+                  firstOverflowing + "-" + count,
+                  "rolled_back",
+                  String.join(",", ranges))));
     }
     overflow = null;
     rolledBack.clear();

@@ -204,7 +204,8 @@ public final class SessionAudit implements StatementAudit {
   private AuditEvent inSession(AuditEvent event) {
     SecurityContext identities = session().settings.parsed().securityContext();
     Routine routine = session().routine.get();
-    AuditEvent all = event.as(identities.user().equals(identities.login()) ? "" : identities.user());
+    AuditEvent all =
+        event.as(identities.user().equals(identities.login()) ? "" : identities.user());
     if (routine != null) {
       all = all.with("routine", routine.descriptor().name());
     }
@@ -219,7 +220,9 @@ public final class SessionAudit implements StatementAudit {
       long chars = started.event.object().length() + chars(started.event.details());
       pending.add(started.attempt, started.late, chars + chars(started.late));
     } else {
-      started.attempt.end(AuditOutcome.SUCCEEDED, started.late);
+      started.attempt.end(
+          new AuditOutcome(AuditOutcome.Kind.SUCCEEDED, SqlState.SUCCESSFUL_COMPLETION),
+          started.late);
     }
   }
 
@@ -273,7 +276,8 @@ public final class SessionAudit implements StatementAudit {
             : event(new Commands(session.settings, null).of(statement))
                 .with("statement", AuditText.of(statement));
     session.hook.refused(
-        inSession(event.with("reason", error.isRaised() ? "raised by a function" : error.message())),
+        inSession(
+            event.with("reason", error.isRaised() ? "raised by a function" : error.message())),
         AuditOutcome.ofSqlState(error.sqlState()));
   }
 
@@ -344,7 +348,8 @@ public final class SessionAudit implements StatementAudit {
       String name =
           QuotedName.joined(List.of(catalog.schemaName(function.schema()), function.name()));
       record(
-          List.of(AuditEvent.of(AuditClass.FUNCTION, "EXECUTE", name).with("type", "session")), null);
+          List.of(AuditEvent.of(AuditClass.FUNCTION, "EXECUTE", name).with("type", "session")),
+          null);
     }
     if (session == null || !CronCalls.changesSchedules(function, catalog)) {
       return body.get();
@@ -419,7 +424,8 @@ public final class SessionAudit implements StatementAudit {
     }
   }
 
-  /// Called when the innermost statement has left its transaction for a job, which commits by itself.
+  /// Called when the innermost statement has left its transaction for a job, which commits by
+  /// itself.
   public void onJob() {
     Started started = started();
     if (started != null) {

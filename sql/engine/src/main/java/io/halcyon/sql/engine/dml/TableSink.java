@@ -1,6 +1,5 @@
 package io.halcyon.sql.engine.dml;
 
-import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.auth.check.DmlPrivilegeChecker;
@@ -11,6 +10,7 @@ import io.halcyon.sql.bound.VolatileCalls;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.Routines;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;

@@ -1,7 +1,5 @@
 package io.halcyon.sql.engine.prepare;
 
-import io.halcyon.sql.catalog.CronObjects;
-import io.halcyon.sql.auth.check.RelationAccess;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.DataStatement;
@@ -9,6 +7,7 @@ import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.auth.check.RelationAccess;
 import io.halcyon.sql.auth.check.TableUse;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.bind.ScanSearch;
@@ -18,6 +17,7 @@ import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CronObjects;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.Routines;

@@ -1,11 +1,11 @@
 package io.halcyon.sql.engine.services;
 
-import io.halcyon.sql.catalog.Limit;
-import io.halcyon.sql.auth.audit.SessionAudit;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.auth.audit.SessionAudit;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.Limit;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.ScheduleReport;
 import io.halcyon.sql.catalog.store.StatisticsCache;

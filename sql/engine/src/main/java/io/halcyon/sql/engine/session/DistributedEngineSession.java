@@ -1,8 +1,8 @@
 package io.halcyon.sql.engine.session;
 
-import io.halcyon.sql.auth.audit.SessionAudit;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.auth.audit.SessionAudit;
 import io.halcyon.sql.bound.BoundDml;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -446,7 +446,8 @@ public final class DistributedEngineSession implements EngineSession {
     }
     if (audit().isRequested()) {
       boolean ofClient = request.kind() != Request.Kind.IN_ROUTINE && statement.isQueryOrDml();
-      audit().onAccesses(statement.catalog(), statement.accesses(), statement.returnsRows(), ofClient);
+      audit()
+          .onAccesses(statement.catalog(), statement.accesses(), statement.returnsRows(), ofClient);
     }
     boolean usesTables = !statement.isTableless();
     if (usesTables) {

@@ -1,10 +1,10 @@
 package io.halcyon.sql.engine.session;
 
-import io.halcyon.sql.auth.audit.SessionAudit;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.auth.audit.SessionAudit;
 import io.halcyon.sql.auth.check.DmlPrivilegeChecker;
 import io.halcyon.sql.bind.QueryBinder;
 import io.halcyon.sql.bound.BoundExpression;
@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 /// nothing to roll back. Owned by one thread.
 final class SandboxedExecutor implements StatementExecutor {
   private final SessionAudit audit = new SessionAudit();
+
   /// The errors of binding that may be due to the sandbox's role and search path.
   private static final Set<String> OF_SANDBOX =
       Set.of(

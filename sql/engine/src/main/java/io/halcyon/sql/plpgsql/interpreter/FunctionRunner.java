@@ -1,6 +1,5 @@
 package io.halcyon.sql.plpgsql.interpreter;
 
-import io.halcyon.sql.settings.AuditSettings;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Statement;
@@ -22,6 +21,7 @@ import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.plpgsql.FunctionBodyParser;
 import io.halcyon.sql.plpgsql.PlpgsqlParser;
 import io.halcyon.sql.plpgsql.Step;
+import io.halcyon.sql.settings.AuditSettings;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.type.SqlType;

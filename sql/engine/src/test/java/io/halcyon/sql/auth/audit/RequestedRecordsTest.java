@@ -47,7 +47,8 @@ class RequestedRecordsTest {
 
   @Test
   void classesAreAddedAndRemovedFromLeftToRight() {
-    String sql = "select from p; update p set b = 'x'; show work_mem; set work_mem = 99; do 'begin end'";
+    String sql =
+        "select from p; update p set b = 'x'; show work_mem; set work_mem = 99; do 'begin end'";
     log("all, -misc, misc_set");
     assertThat(admin.run(sql))
         .containsExactly(

@@ -32,7 +32,8 @@ class SecretsTest {
           create function f(k text default 'hunter2') returns void language plpgsql
           set app.key = hunter2 as $$ begin
             raise insufficient_privilege using message = k; -- hunter2
-          end $$""",
+          end $$\
+          """,
           "select f()",
           "create table t as select f()::text",
           "create function g() returns text return pgp_sym_encrypt('x', 'hunter2')::text",

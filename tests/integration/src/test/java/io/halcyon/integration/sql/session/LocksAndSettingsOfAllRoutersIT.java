@@ -244,9 +244,14 @@ class LocksAndSettingsOfAllRoutersIT {
       open.ok("select 1 as quick");
       assertThat(slow.with("sql", "select ? as quick")).hasSize(1);
       assertThat(at(far, "reader").run("alter system set lock_timeout = 1")).isEqualTo("!42501");
-      assertThat(audit.with("did", "ALTER SYSTEM SET"))
-          .map(line -> line.get("user") + " " + line.get("sqlstate"))
-          .containsExactly("test 00000", "reader 42501");
+      Eventually.isEqualTo(
+          "the attempts and their outcomes",
+          () ->
+              audit.with("did", "ALTER SYSTEM SET").stream()
+                  .map(line -> line.get("user") + " " + line.getOrDefault("sqlstate", "tries"))
+                  .sorted()
+                  .toList(),
+          List.of("reader 42501", "reader tries", "test 00000", "test tries"));
     }
     try (Router later = anotherRouter();
         Connection session = DriverManager.getConnection(url(later, "test"))) {
