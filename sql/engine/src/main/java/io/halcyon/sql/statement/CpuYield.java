@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /// The points at which a long statement lets other sessions use the CPU
 /// (docs/internals/fair-queuing.md). They do nothing on a thread that serves no session.
 public final class CpuYield {
-  /// Short statements check for cancellation fewer times than this, and so never get here.
+  /// A yield point reads the clock, and some functions check for cancellation at every row.
   private static final int CHECKS_PER_POINT = 64;
 
   private static final int BATCH_ROWS_MIN = 64;

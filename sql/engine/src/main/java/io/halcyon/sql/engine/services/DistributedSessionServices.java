@@ -46,6 +46,7 @@ import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.pgcatalog.deparse.DeparsedNames;
 import io.halcyon.sql.settings.FixedSettings;
+import io.halcyon.sql.statement.CpuYield;
 import io.halcyon.sql.storage.Storage;
 import java.util.List;
 import java.util.Objects;
@@ -104,7 +105,7 @@ public final class DistributedSessionServices implements SessionServices, Waitin
     this.cancelled = cancelled;
     this.budgets =
         memory.session(
-            cancelled,
+            CpuYield.yielding(cancelled),
             () ->
                 Limit.TEMPORARY_BYTES.parse(
                     Objects.requireNonNullElse(
