@@ -1,6 +1,7 @@
 package io.halcyon.router;
 
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.tenant.TenantAccounts;
 import io.halcyon.router.feed.Feeds;
 import io.halcyon.router.metrics.RouterMetrics;
 import io.halcyon.router.peers.ClusterSessions;
@@ -26,6 +27,9 @@ record SessionComponent(SqlServices services, SqlSessions grpcSessions, Feeds fe
     // A listener recognizes its own notifications by this number, so routers must not assign the
     // same numbers.
     AtomicInteger sessions = new AtomicInteger((int) (Randomness.identity() >>> 34));
+    TenantAccounts accounts = sql.engine().memory().accounts();
+    dispatch.transactions().chargeTo(accounts);
+    cluster.watches().chargeTo(accounts);
     SqlServices services =
         new SqlServices(
             sql.engine(),
@@ -36,7 +40,7 @@ record SessionComponent(SqlServices services, SqlSessions grpcSessions, Feeds fe
             sql.access(),
             monitoring.open(),
             new ClusterSessions(monitoring.localHandler(), cluster.peers(), sql.slots()),
-            PreparedMemory.ofHeap(sql.engine().memory().accounts()),
+            PreparedMemory.ofHeap(accounts),
             cluster.failures());
     metrics.gauge(
         "halcyon.router.sql.prepared.bytes",

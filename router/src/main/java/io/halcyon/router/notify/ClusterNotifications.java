@@ -3,6 +3,7 @@ package io.halcyon.router.notify;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.proto.v1.WatchEvent;
 import io.halcyon.proto.v1.WatchResponse;
@@ -103,6 +104,12 @@ public final class ClusterNotifications implements NotificationFeed {
   /// The sink of one watch. Called only by the watch's event loop, except for {@link #cancel}.
   private final class Subscription implements WatchSink {
     private @Nullable Watch watch;
+
+    /// The watch serves the listeners of all tenants.
+    @Override
+    public Tenant tenant() {
+      return Tenant.SYSTEM;
+    }
 
     void cancel() {
       Watch open = watch;

@@ -4,6 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.tenant.FairShare;
 import io.halcyon.sql.catalog.store.SlotStore;
 import io.halcyon.sql.catalog.store.StoredSlot;
 import io.halcyon.sql.catalog.store.StoredSlot.Holder;
@@ -60,15 +61,11 @@ record SlotTable(Storage storage, Timeouts timeouts, Duration lease) {
             SqlState.DUPLICATE_OBJECT,
             "replication slot \"%s\" already exists".formatted(request.name()));
       }
-      long others =
+      requireRoom(
           SlotStore.all(transaction).stream()
               .filter(each -> each.existsAt(now) && !each.name().equals(request.name()))
-              .count();
-      if (others >= ReplicationSlots.SLOTS_MAX) {
-        throw new SqlError(
-                SqlState.CONFIGURATION_LIMIT_EXCEEDED, "all replication slots are in use")
-            .withHint("Drop one: a cluster has at most %d.".formatted(ReplicationSlots.SLOTS_MAX));
-      }
+              .toList(),
+          request.databaseId());
       StoredSlot made =
           new StoredSlot(
               request.name(),
@@ -80,6 +77,19 @@ record SlotTable(Storage storage, Timeouts timeouts, Duration lease) {
               null);
       return hold(transaction, made, token, reader);
     });
+  }
+
+  /// Slots have no owner, so only databases share them.
+  private static void requireRoom(List<StoredSlot> others, int database) {
+    long own = others.stream().filter(each -> each.databaseId() == database).count() + 1;
+    int most = ReplicationSlots.SLOTS_MAX;
+    if (!FairShare.admits(most, most - others.size() - 1L, own, own, false)) {
+      throw new SqlError(SqlState.CONFIGURATION_LIMIT_EXCEEDED, "all replication slots are in use")
+          .withDetail(
+              "The cluster has %d, and this database %d. %s"
+                  .formatted(others.size(), own - 1, FairShare.RESERVE_NOTE))
+          .withHint("Drop one: a cluster has at most %d.".formatted(most));
+    }
   }
 
   /// @throws SqlError 42704 if there is no such slot, 55006 if another session holds it

@@ -2,6 +2,7 @@ package io.halcyon.router.rpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.WatchResponse;
@@ -35,6 +36,11 @@ record ObserverSink(
   @Override
   public Purpose purpose() {
     return Purpose.CLIENT_WATCH;
+  }
+
+  @Override
+  public Tenant tenant() {
+    return guard.tenant();
   }
 
   @Override

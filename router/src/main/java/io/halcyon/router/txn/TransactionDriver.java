@@ -37,6 +37,9 @@ public final class TransactionDriver {
   /// The estimated memory of a buffered write, apart from its key and value.
   private static final int WRITE_OVERHEAD_BYTES = 64;
 
+  /// Nodes admit requests for fewer keys in any case.
+  private static final int KEYS_COUNTED_AT_ONCE = 100;
+
   /// The callback for a command's result. Called once, on the strand.
   public interface ResultCallback {
     void onResult(TxnResult result);
@@ -61,6 +64,7 @@ public final class TransactionDriver {
   private final RingRouting routing;
   private final Coordinator coordinator;
   private final TransactionMetadata metadata;
+  private final TransactionPools.Shares shares;
   private final TransactionTimer timer;
   private final LatchHolder latchHolder;
   private final ShardRequests requests;
@@ -71,6 +75,8 @@ public final class TransactionDriver {
   private final AtomicLong bufferedBytes = new AtomicLong();
   private @Nullable SpillFiles files;
   private boolean offloaded;
+  // The locks and writes that count in its tenant's shares.
+  private long countedKeys;
   private @Nullable ResultCallback pendingCallback;
   // Why the transaction was ended from outside.
   private @Nullable Failure abortReason;
@@ -88,7 +94,9 @@ public final class TransactionDriver {
       Strand strand,
       RingRouting routing,
       Coordinator coordinator,
-      TransactionMetadata metadata) {
+      TransactionMetadata metadata,
+      TransactionPools.Shares shares) {
+    this.shares = shares;
     this.transactions = transactions;
     this.shards = shards;
     this.strand = strand;
@@ -172,7 +180,7 @@ public final class TransactionDriver {
     pendingCallback = callback;
     lastCommandMillis = transactions.millis();
     if (command instanceof TxnCommand.Restart) {
-      transactions.free(bufferedBytes.getAndSet(0));
+      shares.free(bufferedBytes.getAndSet(0));
       latchHolder.acquireThen(() -> perform(command));
       return;
     }
@@ -208,8 +216,15 @@ public final class TransactionDriver {
   }
 
   private void offloadIfLarge() {
-    if (!offloaded && coordinator.writes() + coordinator.locks() > LOOP_KEYS_MAX) {
+    long keys = (long) coordinator.writes() + coordinator.locks();
+    if (!offloaded && keys > LOOP_KEYS_MAX) {
       offload();
+    }
+    if (!finished && Math.abs(keys - countedKeys) >= KEYS_COUNTED_AT_ONCE) {
+      if (shares.addKeys(keys - countedKeys)) {
+        markBulk();
+      }
+      countedKeys = keys;
     }
   }
 
@@ -261,11 +276,11 @@ public final class TransactionDriver {
   ///
   /// @return null on success, otherwise the failure
   public @Nullable Failure reserve(long bytes) {
-    Failure full = transactions.reserve(bytes);
+    Failure full = shares.reserve(bytes, bufferedBytes.get());
     if (full == null) {
       bufferedBytes.addAndGet(bytes);
       if (finished) {
-        transactions.free(bufferedBytes.getAndSet(0));
+        shares.free(bufferedBytes.getAndSet(0));
       }
     }
     return full;
@@ -285,7 +300,7 @@ public final class TransactionDriver {
   public @Nullable SpillFiles files() {
     LargeTransactions large = transactions.large();
     if (files == null && large != null && large.space().isEnabled() && !finished) {
-      files = new SpillFiles(large.space());
+      files = new SpillFiles(large.space().of(shares.account()));
       offload();
     }
     return files;
@@ -303,7 +318,7 @@ public final class TransactionDriver {
     // A spill occupies the strand, and a slow disk must not stop the heartbeats.
     long needed = coordinator.spill(() -> store.create(this::tick), SpillConfig.DEFAULT);
     if (!finished) {
-      transactions.free(bufferedBytes.getAndSet(needed) - needed);
+      shares.free(bufferedBytes.getAndSet(needed) - needed);
     }
   }
 
@@ -445,7 +460,12 @@ public final class TransactionDriver {
       if (offloaded) {
         strand.offload(null);
       }
-      transactions.onTransactionFinished(this, bufferedBytes.getAndSet(0));
+      shares.free(bufferedBytes.getAndSet(0));
+      shares.addOpen(-1);
+      if (countedKeys > 0) {
+        var _ = shares.addKeys(-countedKeys);
+      }
+      transactions.onTransactionFinished(this);
     }
   }
 

@@ -6,14 +6,18 @@ import io.halcyon.core.hlc.ClockConfig;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.RequestId;
-import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.tenant.FairShare;
+import io.halcyon.core.tenant.Tenant;
+import io.halcyon.core.tenant.TenantAccount;
+import io.halcyon.core.tenant.TenantAccounts;
 import io.halcyon.router.activity.RecentEvents;
 import io.halcyon.router.dispatch.LoopTimer;
 import io.halcyon.router.history.ProtectedTimestamps;
 import io.halcyon.router.transact.TransactionsConfig;
 import io.halcyon.router.txn.shard.RingRouting;
 import io.halcyon.router.txn.shard.TxnShardClient;
+import io.halcyon.sql.statement.CurrentTenant;
 import io.halcyon.txn.coordinator.Conflict;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.CoordinatorConfig;
@@ -30,21 +34,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// The registry of this router's transactions. It begins them, limits their number and write
-/// buffers, and delivers their timer ticks.
+/// The registry of this router's transactions. It begins them for the calling thread's
+/// [tenant][CurrentTenant], limits their number and write buffers, and delivers their timer ticks.
 ///
 /// One timer serves all transactions, and runs only while there are any. Thread-safe; only {@link
 /// #awaitEnd} blocks.
 public final class Transactions {
   private static final AtomicLong COORDINATORS = new AtomicLong(Randomness.identity());
-
-  /// Write buffers may use the heap size divided by this.
-  private static final int HEAP_DIVISOR = 4;
-
-  /// A transaction spills when it has buffered the router's limit divided by this.
-  private static final int SPILL_DIVISOR = 32;
-
-  private static final long SPILL_BYTES_MAX = 8 << 20;
 
   /// A transaction keeps its request id, and so its priority, until its age exceeds the lifetime
   /// divided by this.
@@ -60,8 +56,6 @@ public final class Transactions {
   /// Ticks send heartbeats to nodes that may be healthy, so they slow down only this much.
   private static final int TICK_SLOWDOWN_MAX = 3;
 
-  private static final Duration RETRY_AFTER = Duration.ofMillis(50);
-
   private final TxnShardClient shards;
   private final ScheduledExecutorService timers;
   private final PhysicalClock clock;
@@ -72,12 +66,12 @@ public final class Transactions {
   private final Latches latches = new Latches();
   private final long requestIdSession = Randomness.identity();
   private final AtomicLong requestIdSequence = new AtomicLong();
-  private final MemoryPool writeBuffers;
   private final ConcurrentMap<Owner, TransactionDriver> open = new ConcurrentHashMap<>();
   // Autocommit queries that have begun to read and have no coordinator.
   private final Set<UncoordinatedQuery> queries = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean ticking = new AtomicBoolean();
   private final Object empty = new Object();
+  private volatile TransactionPools pools;
   private volatile boolean draining;
   private volatile @Nullable LargeTransactions large;
 
@@ -92,8 +86,7 @@ public final class Transactions {
     this.timers = timers;
     this.clock = clock;
     this.config = config;
-    // The requests sent at commit need the same amount of memory again.
-    this.writeBuffers = MemoryPool.ofHeap(HEAP_DIVISOR, config.bufferedBytesMax());
+    this.pools = new TransactionPools(config, new TenantAccounts());
     this.events = events;
     this.conflicts = new RecentEvents<>(clock);
     this.protectedTimestamps = new ProtectedTimestamps(clock, config.holdAfter());
@@ -102,6 +95,21 @@ public final class Transactions {
   /// Lets large transactions leave the event loops and spill. Called before the first begins.
   public void enableLargeTransactions(LargeTransactions resources) {
     large = resources;
+  }
+
+  /// Counts write buffers in the tenants' accounts, whose limits then apply. Called before clients
+  /// are served.
+  public void chargeTo(TenantAccounts accounts) {
+    pools = new TransactionPools(config, accounts);
+  }
+
+  /// Returns a tenant's account.
+  public TenantAccount accountOf(Tenant tenant) {
+    return pools.accounts().of(tenant);
+  }
+
+  private TransactionPools.Shares shares() {
+    return pools.of(CurrentTenant.get());
   }
 
   @Nullable LargeTransactions large() {
@@ -113,7 +121,7 @@ public final class Transactions {
   public long spillBytes() {
     LargeTransactions resources = large;
     return resources != null && resources.space().isEnabled()
-        ? Math.min(SPILL_BYTES_MAX, writeBuffers.bytesMax() / SPILL_DIVISOR)
+        ? shares().spillBytes()
         : Long.MAX_VALUE;
   }
 
@@ -124,7 +132,7 @@ public final class Transactions {
 
   /// Returns how many bytes of writes are buffered.
   public long bufferedBytes() {
-    return writeBuffers.bytes();
+    return pools.bufferedBytes();
   }
 
   /// @throws HalcyonException if no transaction may begin now
@@ -132,10 +140,12 @@ public final class Transactions {
     if (draining) {
       throw new HalcyonException(TxnFailures.shuttingDown());
     }
-    if (count() >= config.openMax()) {
-      throw new HalcyonException(
-          new Failure.Overloaded(
-              "the router has " + config.openMax() + " open transactions", RETRY_AFTER));
+    int count = count();
+    if (count >= FairShare.unreserved(config.openMax())) {
+      Failure refused = shares().checkOpen(count);
+      if (refused != null) {
+        throw new HalcyonException(refused);
+      }
     }
   }
 
@@ -188,8 +198,10 @@ public final class Transactions {
       TransactionMetadata metadata) {
     RingRouting routing = shards.newRouting();
     Coordinator coordinator = new Coordinator(settings, routing, start, millis());
+    TransactionPools.Shares shares = shares();
     TransactionDriver driver =
-        new TransactionDriver(this, shards, strand, routing, coordinator, metadata);
+        new TransactionDriver(this, shards, strand, routing, coordinator, metadata, shares);
+    shares.addOpen(1);
     open.put(coordinator.id().owner(), driver);
     keepTicking();
     return driver;
@@ -293,8 +305,7 @@ public final class Transactions {
     }
   }
 
-  void onTransactionFinished(TransactionDriver driver, long buffered) {
-    free(buffered);
+  void onTransactionFinished(TransactionDriver driver) {
     open.remove(driver.coordinator().id().owner(), driver);
     signalIfEmpty();
   }
@@ -305,25 +316,6 @@ public final class Transactions {
         empty.notifyAll();
       }
     }
-  }
-
-  /// Reserves memory for buffered writes.
-  ///
-  /// @return null on success, otherwise the failure
-  @Nullable Failure reserve(long bytes) {
-    if (!writeBuffers.tryReserve(bytes)) {
-      return new Failure.Overloaded(
-          "the router's transaction write buffers have reached their limit of "
-              + writeBuffers.bytesMax()
-              + " bytes: split large ones, or give the router more memory",
-          RETRY_AFTER);
-    }
-    return null;
-  }
-
-  /// Releases reserved write buffer memory.
-  void free(long bytes) {
-    writeBuffers.release(bytes);
   }
 
   private void keepTicking() {

@@ -2,6 +2,7 @@ package io.halcyon.router.watch;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.load.Backoff;
+import io.halcyon.core.tenant.TenantAccount;
 import io.halcyon.proto.internal.v1.WatchShardRequest;
 import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.proto.v1.WatchResponse;
@@ -93,6 +94,7 @@ public final class Watch {
   private final WatchConfig config;
   private final WatchTarget target;
   private final WatchSink sink;
+  private final TenantAccount account;
   private final Watches owner;
   private final int progressMillis;
   private final WatchBufferMemory memory;
@@ -118,8 +120,9 @@ public final class Watch {
   /// Whether the lanes report only resolved timestamps, to fix the start of a watch from now.
   private boolean seekingStart;
 
-  Watch(Watches owner, WatchTarget target, WatchSink sink) {
+  Watch(Watches owner, WatchTarget target, WatchSink sink, TenantAccount account) {
     this.owner = owner;
+    this.account = account;
     this.dispatcher = owner.dispatcher();
     this.streams = owner.streams();
     this.loop = owner.loop();
@@ -559,7 +562,7 @@ public final class Watch {
     if (failure != null) {
       sink.end(failure);
     }
-    owner.ended(this, sink.purpose());
+    owner.ended(this);
   }
 
   private void closeLanes() {

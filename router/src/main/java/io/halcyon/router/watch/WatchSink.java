@@ -1,8 +1,10 @@
 package io.halcyon.router.watch;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.proto.v1.WatchResponse;
+import io.halcyon.sql.statement.CurrentTenant;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +12,11 @@ import org.jspecify.annotations.Nullable;
 public interface WatchSink {
   /// Returns what the watch is for. Each purpose has its own bound on the number of watches.
   Purpose purpose();
+
+  /// Returns the tenant to which the watch is charged. Called by the thread that opens it.
+  default Tenant tenant() {
+    return CurrentTenant.get();
+  }
 
   /// Returns whether the client can accept another message without buffering.
   boolean ready();

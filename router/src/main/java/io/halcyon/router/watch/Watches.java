@@ -3,7 +3,9 @@ package io.halcyon.router.watch;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.load.Backoff;
-import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
+import io.halcyon.core.tenant.FairSlots;
+import io.halcyon.core.tenant.TenantAccount;
+import io.halcyon.core.tenant.TenantAccounts;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.RetryConfig;
@@ -12,13 +14,11 @@ import io.halcyon.rpc.memory.MessageMemoryPool;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/// Opens watches and bounds how many there are. Thread-safe.
+/// Opens watches and bounds how many each tenant has. Thread-safe.
 public final class Watches implements AutoCloseable {
   private final Dispatcher dispatcher;
   private final ShardStreams streams;
@@ -26,8 +26,11 @@ public final class Watches implements AutoCloseable {
   private final Backoff backoff;
   private final StalledShards stalled;
   private final WatchConfig config;
-  private final Set<Watch> open = ConcurrentHashMap.newKeySet();
-  private final Map<Purpose, AtomicInteger> counts = new ConcurrentHashMap<>();
+  private final Map<Watch, FairSlots.Slot> open = new ConcurrentHashMap<>();
+  private final FairSlots clientWatches;
+  private final FairSlots lockWaits;
+  private final FairSlots observations;
+  private volatile TenantAccounts accounts = new TenantAccounts();
   private volatile boolean closed;
 
   /// @param loops gives each watch the event loop that owns it
@@ -43,34 +46,39 @@ public final class Watches implements AutoCloseable {
     this.backoff = retry.backoff();
     this.config = config;
     this.stalled = new StalledShards(dispatcher);
+    this.clientWatches = slots("watches", config);
+    this.lockWaits = slots("waits for locks", config);
+    this.observations = slots("observations", config);
+  }
+
+  private static FairSlots slots(String what, WatchConfig config) {
+    return new FairSlots(
+        config.watchesMax(), what, "router.watch.watches-max", Duration.ofSeconds(1));
+  }
+
+  /// Sets the accounts that tell which tenants are administrators.
+  public void chargeTo(TenantAccounts tenants) {
+    accounts = tenants;
   }
 
   /// Creates a watch; {@link Watch#start} starts it.
   ///
-  /// @throws HalcyonException if there are too many watches of the sink's purpose
+  /// @throws HalcyonException if the sink's tenant may have no more watches of its purpose
   public Watch open(WatchTarget target, WatchSink sink) {
     if (closed) {
       throw new HalcyonException(new Failure.Unavailable("the router is shutting down"));
     }
-    String bounded =
+    TenantAccount account = accounts.of(sink.tenant());
+    Watch watch = new Watch(this, target, sink, account);
+    open.put(
+        watch,
         switch (sink.purpose()) {
-          case CLIENT_WATCH -> "watches";
-          case LOCK_WAIT -> "waits for locks";
-          case OBSERVATION -> "observations";
+          case CLIENT_WATCH -> clientWatches.take(account);
+          case LOCK_WAIT -> lockWaits.take(account);
+          case OBSERVATION -> observations.take(account);
           // The bounds on feeds and sessions limit these.
-          case FEED, SQL, UNRECOGNIZED -> null;
-        };
-    AtomicInteger count = counts.computeIfAbsent(sink.purpose(), _ -> new AtomicInteger());
-    if (count.incrementAndGet() > config.watchesMax() && bounded != null) {
-      count.decrementAndGet();
-      throw new HalcyonException(
-          new Failure.Overloaded(
-              "the router has %d %s open (router.watch.watches-max)"
-                  .formatted(config.watchesMax(), bounded),
-              Duration.ofSeconds(1)));
-    }
-    Watch watch = new Watch(this, target, sink);
-    open.add(watch);
+          case FEED, SQL, UNRECOGNIZED -> () -> {};
+        });
     return watch;
   }
 
@@ -83,12 +91,11 @@ public final class Watches implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    open.forEach(watch -> watch.end(new Failure.Unavailable("the router is shutting down")));
+    open.keySet().forEach(watch -> watch.end(new Failure.Unavailable("the router is shutting down")));
   }
 
-  void ended(Watch watch, Purpose purpose) {
-    Objects.requireNonNull(counts.get(purpose)).decrementAndGet();
-    open.remove(watch);
+  void ended(Watch watch) {
+    Objects.requireNonNull(open.remove(watch)).close();
   }
 
   /// Returns the memory pool for large messages.

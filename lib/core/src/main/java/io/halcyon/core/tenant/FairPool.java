@@ -42,6 +42,11 @@ public final class FairPool {
     return new PoolShare(pool, holdings.get(tenant), () -> administrator, null);
   }
 
+  /// Like {@link #shareOf(Tenant, boolean)}, for a tenant whose account says what it is.
+  public PoolShare shareOf(TenantAccount account) {
+    return shareOf(account, null);
+  }
+
   /// Returns a tenant's access to a pool of memory, which counts towards its quotas for memory.
   public PoolShare memoryOf(TenantAccount account) {
     return shareOf(account, account.memory());
@@ -53,7 +58,7 @@ public final class FairPool {
     return shareOf(account, account.spill());
   }
 
-  private PoolShare shareOf(TenantAccount account, TenantMeter meter) {
+  private PoolShare shareOf(TenantAccount account, @Nullable TenantMeter meter) {
     return new PoolShare(
         pool, holdings.get(account.tenant()), () -> account.quotas().administrator(), meter);
   }

@@ -22,7 +22,15 @@ public final class FairShare {
   public static final String RESERVE_NOTE =
       "The last tenth is kept for databases and roles that hold little.";
 
+  /// The same as a clause.
+  public static final String RESERVE_CLAUSE = "the last tenth is kept for those who hold little";
+
   private FairShare() {}
+
+  /// Returns how much of a capacity is free to anyone.
+  public static long unreserved(long capacity) {
+    return capacity - capacity / RESERVE_DIVISOR;
+  }
 
   /// Returns whether a request is granted. All amounts include the request.
   ///

@@ -53,6 +53,21 @@ public final class PoolShare {
     return holding.ofDatabase().get();
   }
 
+  /// Returns whether the tenant's fair share has room for `count` more, whatever its quotas.
+  ///
+  /// @param free what would remain free in the pool
+  public boolean admits(long count, long free) {
+    return isFair(free, heldByDatabase() + count, heldByTenant() + count);
+  }
+
+  /// The cluster's own work is no tenant's, so it leaves no reserve.
+  private boolean isFair(long free, long ofDatabase, long ofRole) {
+    long capacity = pool.bytesMax();
+    return FairShare.admits(capacity, free, ofDatabase, ofRole, false)
+        || (free >= 0 && holding.tenant().equals(Tenant.SYSTEM))
+        || FairShare.admits(capacity, free, ofDatabase, ofRole, administrator.getAsBoolean());
+  }
+
   private static void hold(FairPool.@Nullable Holding first, long count) {
     for (FairPool.Holding each = first; each != null; each = each.inParent()) {
       each.ofRole().addAndGet(count);
@@ -75,14 +90,6 @@ public final class PoolShare {
       holding.ofDatabase().addAndGet(-count);
       exceeded = quota;
       return false;
-    }
-
-    /// The cluster's own work is no tenant's, so it leaves no reserve.
-    private boolean isFair(long free, long ofDatabase, long ofRole) {
-      long capacity = pool.bytesMax();
-      return FairShare.admits(capacity, free, ofDatabase, ofRole, false)
-          || (free >= 0 && holding.tenant().equals(Tenant.SYSTEM))
-          || FairShare.admits(capacity, free, ofDatabase, ofRole, administrator.getAsBoolean());
     }
 
     @Override

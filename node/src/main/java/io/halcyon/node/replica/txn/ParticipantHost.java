@@ -211,7 +211,7 @@ public final class ParticipantHost {
           "shard " + role.shard() + " has too many calls waiting", Duration.ofMillis(20));
     }
     return call instanceof ParticipantCall.Remote remote
-        ? lockMemory.check(remote.request())
+        ? lockMemory.check(remote.request(), remote.loadClass())
         : null;
   }
 

@@ -2,6 +2,7 @@ package io.halcyon.router.txn.kv;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.tenant.FairSlots;
 import io.halcyon.proto.v1.TxnBegin;
 import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.dispatch.Dispatcher;
@@ -13,7 +14,7 @@ import io.halcyon.router.txn.TxnFailures;
 import io.halcyon.router.txn.shard.TxnShardClient;
 import io.halcyon.rpc.trace.Tracing;
 import java.time.Duration;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,8 @@ public final class TransactionSessions {
   private final Dispatcher dispatcher;
   private final Admission admission;
   private final Tracing tracing;
-  private final Set<TransactionSession> open = ConcurrentHashMap.newKeySet();
+  private final FairSlots slots;
+  private final Map<TransactionSession, FairSlots.Slot> open = new ConcurrentHashMap<>();
 
   public TransactionSessions(
       Transactions transactions,
@@ -40,6 +42,12 @@ public final class TransactionSessions {
     this.dispatcher = dispatcher;
     this.admission = admission;
     this.tracing = tracing;
+    this.slots =
+        new FairSlots(
+            transactions.config().sessionsMax(),
+            "sessions",
+            "router.transactions.sessions-max",
+            RETRY_AFTER);
   }
 
   /// Opens a session.
@@ -52,18 +60,16 @@ public final class TransactionSessions {
     if (draining()) {
       throw new HalcyonException(TxnFailures.shuttingDown());
     }
-    int sessionsMax = transactions.config().sessionsMax();
-    if (open.size() >= sessionsMax) {
-      throw new HalcyonException(
-          new Failure.Overloaded("the router has " + sessionsMax + " sessions open", RETRY_AFTER));
-    }
     TransactionSession session = new TransactionSession(this, shards, sink, client, guard, leases);
-    open.add(session);
+    open.put(session, slots.take(transactions.accountOf(guard.tenant())));
     return session;
   }
 
   void onClosed(TransactionSession session) {
-    open.remove(session);
+    FairSlots.Slot slot = open.remove(session);
+    if (slot != null) {
+      slot.close();
+    }
   }
 
   /// Returns how many sessions are open.
@@ -106,7 +112,7 @@ public final class TransactionSessions {
   /// transaction.
   public void drain() {
     transactions.drain();
-    open.forEach(TransactionSession::drain);
+    open.keySet().forEach(TransactionSession::drain);
   }
 
   boolean draining() {

@@ -23,6 +23,9 @@ final class SpillingWrites {
   /// than the spill threshold divided by this.
   private static final int EARLY_SPILL_DIVISOR = 32;
 
+  /// At its tenant's limit on memory, it spills early if it has buffered more than this.
+  private static final long LIMITED_SPILL_BYTES = 16 << 10;
+
   private final TransactionDriver driver;
   private final BlockingTxnClient txnClient;
   private final long spillBytes;
@@ -73,7 +76,9 @@ final class SpillingWrites {
       spill();
     }
     Failure full = driver.reserve(bytes);
-    if (full != null && unspilledBytes > spillBytes / EARLY_SPILL_DIVISOR) {
+    long worthSpilling =
+        full instanceof Failure.TxnTooLarge ? LIMITED_SPILL_BYTES : spillBytes / EARLY_SPILL_DIVISOR;
+    if (full != null && spillBytes != Long.MAX_VALUE && unspilledBytes > worthSpilling) {
       spill();
       full = driver.reserve(bytes);
     }

@@ -27,15 +27,11 @@ import java.util.function.Supplier;
 /// counts as free from then on, although the statement only stops at its next batch. Until then,
 /// the pool may exceed its limit by at most half.
 public final class ProcessMemory {
-  /// Every session gets this much for temporary tables, so that sessions that never release memory
-  /// cannot starve it.
-  private static final long TEMPORARY_BYTES_MIN = 16 << 10;
-
   /// A tenant that spills in place of a heavier one leaves the pool's limit divided by this.
   private static final int BORROW_DIVISOR = 40;
 
   private final FairPool rows;
-  private final FairPool temporaryTables;
+  private final FairPool sessionState;
   private final FairPool cachedTables;
   private final FairPool computedValues = new FairPool(2 * ValueLimit.BYTES_MAX);
   private final FairPool overdrafts = new FairPool(ValueLimit.BYTES_MAX);
@@ -51,7 +47,7 @@ public final class ProcessMemory {
   /// @param space the disk space for spilled rows
   public ProcessMemory(long bytesMax, long statementBytesMax, SpillSpace space) {
     this.rows = new FairPool(bytesMax);
-    this.temporaryTables = rows.newSubpool(bytesMax / 2);
+    this.sessionState = rows.newSubpool(bytesMax / 2);
     this.cachedTables = rows.newSubpool(bytesMax / 4);
     this.statementBytesMax = statementBytesMax;
     this.space = space;
@@ -163,10 +159,10 @@ public final class ProcessMemory {
                 + "router.sql.memory-bytes-max.");
   }
 
-  /// Returns the pool for the temporary tables of the calling thread's tenant. They outlive their
-  /// statements, so they may use only half of the pool for rows.
-  public PoolShare temporaryTables() {
-    return temporaryTables.memoryOf(current().account());
+  /// Returns an empty reservation for what outlives a session's statements. Together these may use
+  /// only half of the pool for rows.
+  public SessionReservation newSessionReservation(SessionReservation.Use use) {
+    return new SessionReservation(() -> sessionState.memoryOf(current().account()), use);
   }
 
   /// Returns an empty reservation for a cached table. Together they may use a quarter of the pool
@@ -175,22 +171,5 @@ public final class ProcessMemory {
   /// @param owner the table's database and owner, whose limit on memory does not count it
   public MemoryReservation newTableCacheReservation(Tenant owner) {
     return cachedTables.shareOf(owner, false).pool().newReservation();
-  }
-
-  /// Grows or shrinks a reservation in {@link #temporaryTables} to `size` bytes.
-  ///
-  /// @throws SqlError 53200 if the memory is not available
-  public static void resizeTemporary(PoolShare share, MemoryReservation reservation, long size) {
-    if (!reservation.tryResize(size, TEMPORARY_BYTES_MIN)) {
-      TenantMemory.requireWithinQuota(share, "temporary tables");
-      throw new SqlError(SqlState.OUT_OF_MEMORY, "temporary tables take too much memory")
-          .withDetail(
-              ("Temporary tables of all sessions of this router may use %d bytes; this session's"
-                      + " use %d. %s")
-                  .formatted(share.pool().bytesMax(), reservation.bytes(), FairShare.RESERVE_NOTE))
-          .withHint(
-              "Use a regular table, or increase the router's heap: temporary tables may use one"
-                  + " eighth of it.");
-    }
   }
 }

@@ -1,8 +1,6 @@
 package io.halcyon.sql.engine.transaction;
 
 import io.halcyon.core.failure.SqlState;
-import io.halcyon.core.memory.MemoryReservation;
-import io.halcyon.core.tenant.PoolShare;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.bound.TableAccess.RowLock;
@@ -10,6 +8,7 @@ import io.halcyon.sql.catalog.store.StorageIdAllocator.UnreferencedStorage;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.ProcessMemory;
+import io.halcyon.sql.memory.SessionReservation;
 import io.halcyon.sql.storage.LocalRows;
 import io.halcyon.sql.storage.PrefixScan;
 import io.halcyon.sql.storage.Savepoints;
@@ -34,14 +33,11 @@ final class TemporaryRows implements TableStorage, LocalRows {
   private final List<UndoRecord> undo = new ArrayList<>();
   private final Savepoints<Integer> savepoints = new Savepoints<>();
   private final ProcessMemory memory;
-  // Taken at the first write, when the thread works for the session's tenant.
-  private @Nullable Held held;
+  private final SessionReservation reservation;
   // The part of the reservation that table definitions use, and the part of that for committed
   // definitions.
   private long definitions;
   private long committedDefinitions;
-
-  private record Held(PoolShare share, MemoryReservation reservation) {}
 
   /// @param before the key's previous value; null if it was absent
   private record UndoRecord(byte[] key, byte @Nullable [] before) {}
@@ -49,6 +45,7 @@ final class TemporaryRows implements TableStorage, LocalRows {
   /// All tables and one transaction's undo log together may use as much memory as a statement.
   TemporaryRows(ProcessMemory memory) {
     this.memory = memory;
+    this.reservation = memory.newSessionReservation(SessionReservation.Use.TEMPORARY_TABLES);
   }
 
   @Override
@@ -144,7 +141,7 @@ final class TemporaryRows implements TableStorage, LocalRows {
   public void putDerived(byte[] key, byte @Nullable [] value) {
     // The previous value stays in the undo log, so its memory is not released.
     long more = size(key, value);
-    if (reservedBytes() + more > memory.statementBytesMax()) {
+    if (reservation.bytes() + more > memory.statementBytesMax()) {
       throw new SqlError(SqlState.OUT_OF_MEMORY, "temporary tables take too much memory")
           .withDetail("The limit per session is %d bytes.".formatted(memory.statementBytesMax()));
     }
@@ -179,18 +176,7 @@ final class TemporaryRows implements TableStorage, LocalRows {
   }
 
   private void change(long count) {
-    if (count == 0) {
-      return;
-    }
-    if (held == null) {
-      PoolShare share = memory.temporaryTables();
-      held = new Held(share, share.pool().newReservation());
-    }
-    ProcessMemory.resizeTemporary(held.share(), held.reservation(), reservedBytes() + count);
-  }
-
-  private long reservedBytes() {
-    return held == null ? 0 : held.reservation().bytes();
+    reservation.resize(reservation.bytes() + count);
   }
 
   private byte @Nullable [] set(byte[] key, byte @Nullable [] value) {
@@ -239,6 +225,6 @@ final class TemporaryRows implements TableStorage, LocalRows {
     committedDefinitions = 0;
     rollback();
     rows.clear();
-    change(-reservedBytes());
+    reservation.resize(0);
   }
 }
