@@ -290,7 +290,7 @@ public final class DistributedSqlEngine implements SqlEngine {
         schedules::reports,
         memory,
         clock,
-        new SessionNotifications(storage, notifications, database, config.statementBytesMax()),
+        new SessionNotifications(storage, notifications, database, memory),
         SandboxedFunctionCalls::of,
         database,
         cancelled);

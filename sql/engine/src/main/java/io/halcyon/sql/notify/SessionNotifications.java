@@ -4,6 +4,8 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.context.NotificationChannels;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.memory.ProcessMemory;
+import io.halcyon.sql.memory.SessionReservation;
 import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -40,6 +42,7 @@ public final class SessionNotifications implements NotificationChannels, AutoClo
   private final NotificationFeed feed;
   private final int database;
   private final long bytesMax;
+  private final SessionReservation reservation;
   private @Nullable Listener listener;
   private boolean subscribed;
   private Set<String> channels = new LinkedHashSet<>();
@@ -48,7 +51,6 @@ public final class SessionNotifications implements NotificationChannels, AutoClo
   private final LinkedHashSet<Notification> notified = new LinkedHashSet<>();
   private final List<Change> changes = new ArrayList<>();
   private final Savepoints<Savepoint> savepoints = new Savepoints<>();
-  private long bytes;
 
   // The state of the commit in progress: the channels after it, and whether the transaction
   // includes the row.
@@ -65,12 +67,13 @@ public final class SessionNotifications implements NotificationChannels, AutoClo
   private record Savepoint(int notified, int changes) {}
 
   /// @param database the id of the session's database
-  /// @param bytesMax the maximum total size of one transaction's notifications
-  public SessionNotifications(Storage storage, NotificationFeed feed, int database, long bytesMax) {
+  /// @param memory holds a transaction's notifications, which may take as much as a statement
+  public SessionNotifications(Storage storage, NotificationFeed feed, int database, ProcessMemory memory) {
     this.database = database;
     this.storage = storage;
     this.feed = feed;
-    this.bytesMax = bytesMax;
+    this.bytesMax = memory.statementBytesMax();
+    this.reservation = memory.newSessionReservation(SessionReservation.Use.NOTIFICATIONS);
   }
 
   /// Sets the listener that receives the session's notifications. Until then, `LISTEN` fails.
@@ -94,13 +97,16 @@ public final class SessionNotifications implements NotificationChannels, AutoClo
       throw invalid("payload string too long");
     }
     Notification notification = new Notification(database, processId, channel, payload);
-    if (notified.add(notification)) {
-      bytes += notification.bytes();
+    if (notified.contains(notification)) {
+      return;
     }
+    long bytes = reservation.bytes() + notification.bytes();
     if (bytes > bytesMax) {
       throw new SqlError(SqlState.OUT_OF_MEMORY, "a transaction has too many notifications")
           .withDetail("It may have %d bytes of them.".formatted(bytesMax));
     }
+    reservation.resize(bytes);
+    notified.add(notification);
   }
 
   private static SqlError invalid(String message) {
@@ -145,7 +151,7 @@ public final class SessionNotifications implements NotificationChannels, AutoClo
   public void rollbackTo(String name) {
     Savepoint kept = savepoints.backTo(name);
     while (notified.size() > kept.notified()) {
-      bytes -= notified.removeLast().bytes();
+      reservation.resize(reservation.bytes() - notified.removeLast().bytes());
     }
     changes.subList(kept.changes(), changes.size()).clear();
   }
@@ -247,7 +253,7 @@ public final class SessionNotifications implements NotificationChannels, AutoClo
     notified.clear();
     changes.clear();
     savepoints.clear();
-    bytes = 0;
+    reservation.resize(0);
     if (channels.isEmpty()) {
       unsubscribe();
     }
@@ -273,6 +279,7 @@ public final class SessionNotifications implements NotificationChannels, AutoClo
 
   @Override
   public void close() {
+    reservation.resize(0);
     Listener client = listener;
     if (client != null) {
       client.stop(channels);

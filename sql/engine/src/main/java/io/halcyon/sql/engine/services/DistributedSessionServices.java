@@ -3,6 +3,7 @@ package io.halcyon.sql.engine.services;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Limit;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.ScheduleReport;
@@ -99,7 +100,13 @@ public final class DistributedSessionServices implements SessionServices, Waitin
     this.statement = new AttachedStatement(cancelled);
     this.physicalClock = physicalClock;
     this.cancelled = cancelled;
-    this.budgets = () -> memory.statement(cancelled);
+    this.budgets =
+        memory.session(
+            cancelled,
+            () ->
+                Limit.TEMPORARY_BYTES.parse(
+                    Objects.requireNonNullElse(
+                        statement.session().settings().find("temp_file_limit"), "-1")));
     this.sandboxes = sandboxes;
     this.sequenceState =
         new SessionSequences(
