@@ -8,6 +8,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.proto.internal.v1.WatchShardRequest;
 import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
@@ -24,6 +25,7 @@ import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.rpc.Bugs;
 import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.halcyon.rpc.memory.MessageReservation;
+import io.halcyon.sql.statement.CurrentTenant;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -32,6 +34,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -497,6 +500,30 @@ class WatchTest {
     assertThatThrownBy(() -> watches.open(WatchTarget.of(everything(0)), new Sink()))
         .isInstanceOf(HalcyonException.class)
         .hasMessageContaining("watches open");
+  }
+
+  @Test
+  void aRoleThatHasFilledABoundLeavesRoomForOthersUntilItsWatchesEnd() throws Exception {
+    Watches watches = watches(new WatchConfig(20, 1, 64 << 10, 1 << 10, Duration.ofSeconds(1)));
+    for (Purpose purpose : List.of(Purpose.CLIENT_WATCH, Purpose.LOCK_WAIT, Purpose.OBSERVATION)) {
+      Sink sink = new Sink();
+      sink.purpose = purpose;
+      Supplier<Watch> open = () -> watches.open(WatchTarget.of(everything(0)), sink);
+      try (var _ = CurrentTenant.enter(new Tenant(0, 1))) {
+        List<Watch> heavy = Stream.generate(open).limit(18).toList();
+        assertThatThrownBy(open::get).hasMessageContaining("18 of them this role's");
+
+        int before = watches.count();
+        heavy.getFirst().cancel();
+        Eventually.holds("the watch has ended", () -> watches.count() < before);
+        open.get();
+      }
+      try (var _ = CurrentTenant.enter(new Tenant(0, 2))) {
+        open.get();
+      }
+    }
+
+    assertThat(watches.count()).isEqualTo(3 * 19);
   }
 
   @Test
