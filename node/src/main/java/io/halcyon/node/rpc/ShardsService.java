@@ -8,6 +8,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.node.repair.MemberReplacement;
 import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.watch.WatchSink;
@@ -98,6 +99,10 @@ public final class ShardsService extends ShardsGrpc.ShardsImplBase {
     WatchedKeys watched =
         watched(request)
             .withPurpose(request.getPurpose())
+            .withWatcher(
+                new WatchedKeys.Watcher(
+                    new Tenant(request.getDatabase(), request.getRole()),
+                    request.getAdministrator()))
             .withMessageBytes(request.getMessageBytes());
     if (!request.getRangeEnd().isEmpty()) {
       watched =

@@ -99,6 +99,10 @@ public final class ShardWatch {
     reservation.close();
   }
 
+  WatchedKeys.Watcher watcher() {
+    return watched.watcher();
+  }
+
   Purpose purpose() {
     return watched.purpose();
   }

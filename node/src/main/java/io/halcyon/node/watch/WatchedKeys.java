@@ -2,6 +2,7 @@ package io.halcyon.node.watch;
 
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.change.Change;
@@ -23,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 ///   keys are then omitted
 /// @param purpose the bound that the watch counts against
 /// @param messageBytes a message ends with the change in which it reaches this size
+/// @param watcher whose share of that bound it takes
 public record WatchedKeys(
-    List<Range> ranges, long epoch, boolean replaced, Purpose purpose, int messageBytes) {
+    List<Range> ranges, long epoch, boolean replaced, Purpose purpose, int messageBytes, Watcher watcher) {
   /// The order in which changes are sent.
   static final Comparator<Change> ORDER =
       Comparator.comparingLong(Change::timestamp)
@@ -48,6 +50,11 @@ public record WatchedKeys(
     }
   }
 
+  /// The tenant for which a router watches.
+  public record Watcher(Tenant tenant, boolean administrator) {
+    static final Watcher SYSTEM = new Watcher(Tenant.SYSTEM, true);
+  }
+
   public WatchedKeys {
     ranges = List.copyOf(ranges);
   }
@@ -59,7 +66,8 @@ public record WatchedKeys(
         epoch,
         false,
         Purpose.CLIENT_WATCH,
-        MESSAGE_BYTES_MAX);
+        MESSAGE_BYTES_MAX,
+        Watcher.SYSTEM);
   }
 
   /// Returns a watch of all stored keys that begin with one of the prefixes.
@@ -69,21 +77,26 @@ public record WatchedKeys(
         epoch,
         replaced,
         Purpose.CLIENT_WATCH,
-        MESSAGE_BYTES_MAX);
+        MESSAGE_BYTES_MAX,
+        Watcher.SYSTEM);
   }
 
   public WatchedKeys withRange(Range only) {
-    return new WatchedKeys(List.of(only), epoch, replaced, purpose, messageBytes);
+    return new WatchedKeys(List.of(only), epoch, replaced, purpose, messageBytes, watcher);
   }
 
   public WatchedKeys withPurpose(Purpose other) {
-    return new WatchedKeys(ranges, epoch, replaced, other, messageBytes);
+    return new WatchedKeys(ranges, epoch, replaced, other, messageBytes, watcher);
+  }
+
+  public WatchedKeys withWatcher(Watcher other) {
+    return new WatchedKeys(ranges, epoch, replaced, purpose, messageBytes, other);
   }
 
   /// @param bytes unsigned; 0, or more than the largest size, stands for the largest
   public WatchedKeys withMessageBytes(int bytes) {
     int size = bytes <= 0 ? MESSAGE_BYTES_MAX : Math.min(bytes, MESSAGE_BYTES_MAX);
-    return new WatchedKeys(ranges, epoch, replaced, purpose, size);
+    return new WatchedKeys(ranges, epoch, replaced, purpose, size, watcher);
   }
 
   List<Span> spans() {

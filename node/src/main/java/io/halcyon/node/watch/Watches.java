@@ -3,6 +3,8 @@ package io.halcyon.node.watch;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.memory.MemoryPool;
+import io.halcyon.core.tenant.FairShare;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.core.wire.PairReader;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.host.Replica;
@@ -57,12 +59,11 @@ public final class Watches {
       WatchSink sink) {
     List<ShardWatch> watches =
         byShard.computeIfAbsent(replica.shard(), _ -> new CopyOnWriteArrayList<>());
-    if (watches.stream().filter(other -> other.purpose() == watched.purpose()).count()
-        >= WATCHES_PER_SHARD_MAX) {
+    if (!hasRoom(watches, watched)) {
       sink.fail(
           new io.halcyon.core.failure.Failure.Overloaded(
-              "shard %s has reached its limit of %d watches"
-                  .formatted(replica.shard(), WATCHES_PER_SHARD_MAX),
+              "shard %s has reached its limit of %d watches, of which %s"
+                  .formatted(replica.shard(), WATCHES_PER_SHARD_MAX, FairShare.RESERVE_CLAUSE),
               java.time.Duration.ofSeconds(1)));
       return () -> {};
     }
@@ -76,6 +77,23 @@ public final class Watches {
       watch.end();
       watches.remove(watch);
     };
+  }
+
+  /// A router's own bound is not enough, because a tenant can watch through several routers.
+  private static boolean hasRoom(List<ShardWatch> open, WatchedKeys wanted) {
+    Tenant tenant = wanted.watcher().tenant();
+    int free = WATCHES_PER_SHARD_MAX - 1;
+    int ofDatabase = 1;
+    int ofRole = 1;
+    for (ShardWatch other : open) {
+      if (other.purpose() == wanted.purpose()) {
+        free--;
+        ofDatabase += other.watcher().tenant().database() == tenant.database() ? 1 : 0;
+        ofRole += other.watcher().tenant().equals(tenant) ? 1 : 0;
+      }
+    }
+    return FairShare.admits(
+        WATCHES_PER_SHARD_MAX, free, ofDatabase, ofRole, wanted.watcher().administrator());
   }
 
   /// Handles an applied entry. Called on the shard's apply thread.

@@ -7,6 +7,7 @@ import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.ValueLimit;
 import io.halcyon.sql.memory.PreparedMemory;
+import io.halcyon.sql.statement.CurrentTenant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -33,7 +34,7 @@ public final class RequestMemory {
   RequestMemory(MessageMemoryPool pool, PhysicalClock clock) {
     this.pool = pool;
     this.clock = clock;
-    this.reservation = pool.newReservation();
+    this.reservation = pool.newReservation(CurrentTenant.get());
   }
 
   /// Returns the reservation of the current request.
@@ -52,13 +53,13 @@ public final class RequestMemory {
 
   /// Releases the request's memory, while its transaction still holds its locks.
   void release() {
-    adopt(pool.newReservation());
+    adopt(pool.newReservation(CurrentTenant.get()));
   }
 
   /// Releases the request's memory when no transaction is in progress.
   void releaseAll() {
     reservation.close();
-    reservation = pool.newReservation();
+    reservation = pool.newReservation(CurrentTenant.get());
   }
 
   /// Waits until memory is reserved for a client message.

@@ -8,6 +8,7 @@ import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.tenant.FairPool;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.CallResult;
@@ -24,6 +25,7 @@ import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.version.ClusterVersions;
+import io.halcyon.sql.statement.CurrentTenant;
 import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.WritePage;
 import java.time.Duration;
@@ -51,10 +53,10 @@ public final class BulkAccess {
   static final int PAGE_BYTES = 1 << 20;
 
   /// Limits the prefetched pages of all scans to a sixteenth of the heap.
-  private final MemoryPool prefetchMemory = MemoryPool.ofHeap(16);
+  private final FairPool prefetchMemory = new FairPool(MemoryPool.ofHeap(16));
 
-  private final MemoryPool backfillMemory;
-  private final MemoryPool loadMemory;
+  private final FairPool backfillMemory;
+  private final FairPool loadMemory;
   private final BlockingShardClient calls;
   private final PhysicalClock clock;
   private final long session = Randomness.identity();
@@ -68,8 +70,8 @@ public final class BulkAccess {
   /// @param backfillMemory the pool for the pages that all backfills hold
   BulkAccess(
       Dispatcher dispatcher, PhysicalClock clock, long ingestBytesMax, MemoryPool backfillMemory) {
-    this.backfillMemory = backfillMemory;
-    this.loadMemory = MemoryPool.ofHeap(8, ingestBytesMax);
+    this.backfillMemory = new FairPool(backfillMemory);
+    this.loadMemory = new FairPool(MemoryPool.ofHeap(8, ingestBytesMax));
     this.calls = new BlockingShardClient(dispatcher, CALL_TIMEOUT);
     this.clock = clock;
   }
@@ -77,18 +79,23 @@ public final class BulkAccess {
   /// @param notAfter called for each batch; supplies the highest timestamp at which it may be
   ///   written
   public KeyLoad load(LongSupplier notAfter) {
-    return new ShardedLoad(this, loadMemory, notAfter, false);
+    return new ShardedLoad(this, shareOf(loadMemory), notAfter, false);
   }
 
   /// Opens a load of distinct keys that other clients may read and write concurrently. Requires
   /// {@link #ingests}.
   public KeyLoad loadVisible(LongSupplier notAfter) {
-    return new ShardedLoad(this, loadMemory, notAfter, true);
+    return new ShardedLoad(this, shareOf(loadMemory), notAfter, true);
+  }
+
+  /// Work that these pools refuse goes on more slowly, so administrators need no more of them.
+  private static MemoryPool shareOf(FairPool pool) {
+    return pool.shareOf(CurrentTenant.get(), false).pool();
   }
 
   /// Returns whether large batches are ingested as SST files.
   public boolean ingests() {
-    return loadMemory.bytesMax() >= ShardedLoad.BATCH_FOOTPRINT_BYTES;
+    return loadMemory.capacity() >= ShardedLoad.BATCH_FOOTPRINT_BYTES;
   }
 
   /// Returns the cluster version.
@@ -206,8 +213,8 @@ public final class BulkAccess {
             writes,
             shards.size(),
             meter,
-            prefetchMemory,
-            backfillMemory,
+            shareOf(prefetchMemory),
+            shareOf(backfillMemory),
             reservations,
             isBulk,
             pusher);

@@ -10,6 +10,7 @@ import io.halcyon.router.watch.Watch;
 import io.halcyon.router.watch.WatchTarget;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.rpc.memory.MessageReservation;
+import io.halcyon.sql.statement.CurrentTenant;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -32,7 +33,7 @@ public final class KeyChanges implements AutoCloseable {
   public KeyChanges(Watches watches, int progressMillis) {
     this.watches = watches;
     this.progressMillis = progressMillis;
-    this.reservation = watches.pool().newReservation();
+    this.reservation = watches.pool().newReservation(CurrentTenant.get());
   }
 
   /// Continues with other prefixes, after a cursor. It may be called by the consumer of {@link

@@ -2,6 +2,8 @@ package io.halcyon.router.watch;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.load.Backoff;
+import io.halcyon.core.tenant.FairSlots;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.core.tenant.TenantAccount;
 import io.halcyon.proto.internal.v1.WatchShardRequest;
 import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
@@ -131,7 +133,7 @@ public final class Watch {
     this.target = target;
     this.sink = sink;
     this.progressMillis = target.progressMillis();
-    this.memory = new WatchBufferMemory(owner.pool(), config.bufferBytesMax());
+    this.memory = new WatchBufferMemory(owner.pool(), account.tenant(), config.bufferBytesMax());
     if (sink.isInternal()) {
       memory.close(); // a closed reservation counts nothing
     }
@@ -232,6 +234,7 @@ public final class Watch {
         lanes.size() == 1 ? progressMillis : Math.min(progressMillis, SHARD_PROGRESS_MILLIS_MAX);
     int messageBytes =
         Math.clamp(ALL_MESSAGES_BYTES / lanes.size(), MESSAGE_BYTES_MIN, MESSAGE_BYTES_MAX);
+    Tenant holder = FairSlots.holder(account.tenant());
     WatchShardRequest open =
         (seekingStart || sink.wantsOnlyProgress()
                 ? WatchTarget.progressRequest()
@@ -239,6 +242,9 @@ public final class Watch {
             .setShard(lane.route.shard())
             .setEpoch(owned)
             .setPurpose(sink.purpose())
+            .setDatabase(holder.database())
+            .setRole(holder.role())
+            .setAdministrator(account.quotas().administrator())
             .setAfterTimestamp(merge.reopen(lane.index))
             .setProgressMillis(shardProgress)
             .setMessageBytes(messageBytes)

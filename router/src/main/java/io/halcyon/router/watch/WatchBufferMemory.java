@@ -1,5 +1,6 @@
 package io.halcyon.router.watch;
 
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.halcyon.rpc.memory.MessageReservation;
 import java.time.Duration;
@@ -24,8 +25,8 @@ final class WatchBufferMemory {
   private long droppedBytes;
   private boolean waiting;
 
-  WatchBufferMemory(MessageMemoryPool pool, long bufferBytesMax) {
-    this.reservation = pool.newReservation();
+  WatchBufferMemory(MessageMemoryPool pool, Tenant tenant, long bufferBytesMax) {
+    this.reservation = pool.newReservation(tenant);
     this.bufferBytesMax = bufferBytesMax;
   }
 

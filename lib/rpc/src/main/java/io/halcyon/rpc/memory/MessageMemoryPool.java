@@ -3,6 +3,7 @@ package io.halcyon.rpc.memory;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.memory.MemoryPool;
+import io.halcyon.core.tenant.Tenant;
 import io.netty.util.internal.PlatformDependent;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +29,8 @@ import org.slf4j.LoggerFactory;
 /// | a new small request | while any is free; it does not queue behind large requests |
 /// | a new large request | while less than half is held, which leaves the rest for holders to finish |
 ///
-/// Each kind has its own FIFO queue. When a request cannot be granted or the pool is over its
+/// Each kind has its own queue. Holders are served in order, and new requests by the tenant that
+/// holds the least. When a request cannot be granted or the pool is over its
 /// limit, holders whose peer has stalled for five seconds are evicted, largest first, until stalled
 /// holders hold less than a quarter.
 ///
@@ -92,7 +95,12 @@ public final class MessageMemoryPool {
 
   /// Returns an empty reservation. It takes no lock until it reserves memory.
   public MessageReservation newReservation() {
-    return new MessageReservation(this);
+    return newReservation(Tenant.SYSTEM);
+  }
+
+  /// Like {@link #newReservation()}, for a request that waits its tenant's turn.
+  public MessageReservation newReservation(Tenant tenant) {
+    return new MessageReservation(this, tenant);
   }
 
   public long bytesMax() {
@@ -231,15 +239,15 @@ public final class MessageMemoryPool {
 
   @GuardedBy("this")
   private void grant() {
-    grant(growing);
-    grant(small);
-    grant(large);
+    grant(growing, () -> growing.iterator().next());
+    grant(small, () -> LightestFirst.of(small, holders));
+    grant(large, () -> LightestFirst.of(large, holders));
   }
 
   @GuardedBy("this")
-  private void grant(Set<MessageReservation> queue) {
+  private void grant(Set<MessageReservation> queue, Supplier<MessageReservation> next) {
     while (!queue.isEmpty()) {
-      MessageReservation first = queue.iterator().next();
+      MessageReservation first = next.get();
       long count = first.waits.stream().mapToLong(MessageReservation.Wait::bytes).sum();
       long shortfall = first.shortfall(count);
       if (shortfall > 0 && !admits(first, shortfall)) {

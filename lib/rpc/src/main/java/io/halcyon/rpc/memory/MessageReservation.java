@@ -1,5 +1,6 @@
 package io.halcyon.rpc.memory;
 
+import io.halcyon.core.tenant.Tenant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ public final class MessageReservation implements AutoCloseable {
   private record Stall(long sinceNanos, Runnable evict) {}
 
   private final MessageMemoryPool pool;
+  final Tenant tenant;
 
   // Guarded by the pool.
   long held;
@@ -27,8 +29,9 @@ public final class MessageReservation implements AutoCloseable {
   private volatile boolean awaited;
   private volatile @Nullable Stall stall;
 
-  MessageReservation(MessageMemoryPool pool) {
+  MessageReservation(MessageMemoryPool pool, Tenant tenant) {
     this.pool = pool;
+    this.tenant = tenant;
   }
 
   /// Reserves more bytes if the pool's queueing rules allow that now; returns whether it did.

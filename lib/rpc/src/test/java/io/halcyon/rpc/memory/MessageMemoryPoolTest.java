@@ -3,6 +3,7 @@ package io.halcyon.rpc.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.core.testing.VirtualLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +52,21 @@ class MessageMemoryPoolTest {
     loop.pass(0);
     assertThat(heard).containsExactly("second", "third");
     assertThat(pool.bytes()).isEqualTo(1_000);
+  }
+
+  @Test
+  void theTenantThatHoldsLeastGoesFirstByDatabaseThenByRole() {
+    MessageReservation first = pool.newReservation(new Tenant(1, 1));
+    first.forceReserve(40_000);
+    pool.newReservation(new Tenant(1, 1)).forceReserve(20_000);
+    waiting(pool.newReservation(new Tenant(1, 1)), "heavy", 15_000);
+    waiting(pool.newReservation(new Tenant(1, 2)), "other role", 15_000);
+    waiting(pool.newReservation(new Tenant(2, 3)), "other database", 15_000);
+
+    first.close();
+    loop.pass(0);
+
+    assertThat(heard).containsExactly("other database", "other role");
   }
 
   @Test
