@@ -4,6 +4,8 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.tenant.FairSlots;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.v1.FollowRequest;
 import io.halcyon.proto.v1.HistoryProtection;
@@ -23,6 +25,7 @@ import io.halcyon.sql.context.Client.ClientGone;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.statement.CurrentTenant;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -43,7 +46,7 @@ public final class Feeds implements AutoCloseable {
   private final TransactionStorage storage;
   private final ProtectedTimestamps protectedTimestamps;
   private final Access access;
-  private final int feedsMax;
+  private final FairSlots slots;
   private final Set<Running> open = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
@@ -60,7 +63,7 @@ public final class Feeds implements AutoCloseable {
     this.storage = storage;
     this.protectedTimestamps = protectedTimestamps;
     this.access = access;
-    this.feedsMax = feedsMax;
+    this.slots = new FairSlots(feedsMax, "feeds", "router.watch.feeds-max", Duration.ofSeconds(1));
   }
 
   /// A handle to a feed that is starting or running. Thread-safe.
@@ -89,24 +92,21 @@ public final class Feeds implements AutoCloseable {
 
   /// Starts a feed on its own virtual thread.
   ///
-  /// @throws HalcyonException `Overloaded` if there are too many feeds, `Unavailable` during
+  /// @throws HalcyonException `Overloaded` if the caller may have no more feeds, `Unavailable` during
   ///   shutdown
   public Running open(FollowRequest request, ChangefeedSink sink, Caller caller) {
     if (closed) {
       throw new HalcyonException(CLOSED);
     }
-    if (open.size() >= feedsMax) {
-      throw new HalcyonException(
-          new Failure.Overloaded(
-              "the router has %d feeds open (router.watch.feeds-max)".formatted(feedsMax),
-              Duration.ofSeconds(1)));
-    }
+    Tenant tenant = access.guard(caller).tenant();
+    FairSlots.Slot slot = slots.take(engine.memory().accounts().of(tenant));
     Running running = new Running();
     open.add(running);
     CallGuard.startThread(
         "halcyon-feed",
         () -> {
-          try {
+          try (slot;
+              var _ = CurrentTenant.enter(tenant)) {
             running.run(
                 new Feed(
                     this, request, sink, new ChangefeedPrivileges(access, engine, caller, null)));

@@ -124,6 +124,19 @@ class TenantPoolsIT {
   }
 
   @Test
+  void aDatabaseLeavesReplicationSlotsToAnother() throws SQLException {
+    String create = "SELECT pg_create_logical_replication_slot('s%d', 'pgoutput')";
+    administer("CREATE DATABASE many", "CREATE DATABASE few");
+    Connection many = connect("many", "halcyon");
+    for (int slot = 0; slot < 45; slot++) {
+      run(many, create.formatted(slot));
+    }
+
+    fails(many, create.formatted(45), "53400", "all replication slots are in use");
+    run(connect("few", "halcyon"), create.formatted(45));
+  }
+
+  @Test
   void underALimitOnMemoryStatementsSpillAndWhatCannotFails() throws SQLException {
     Connection app = tenant("shop");
     String exceeds = "exceeds halcyon.max_memory (4MB) of database \"shop\"";
