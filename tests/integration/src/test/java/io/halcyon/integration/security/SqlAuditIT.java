@@ -34,7 +34,7 @@ class SqlAuditIT {
   private final LogLines audit = new LogLines("halcyon.audit");
 
   @BeforeAll
-  static void start() {
+  static void start() throws Exception {
     cluster = Halcyon.cluster(1).shards(1).readyWithin(Duration.ofMinutes(2)).start();
   }
 
