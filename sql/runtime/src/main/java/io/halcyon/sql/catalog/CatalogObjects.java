@@ -39,36 +39,65 @@ final class CatalogObjects {
               PredefinedRole.INITIAL.stream())
           .toList();
 
-  record Placed(Descriptor object, int database) {}
-
   /// @param definition id of the {@link UserDefinedType} that defines the type or its element type
   record ResolvedType(SqlType type, int definition) {}
 
-  private IdMap<Placed> byId;
+  private IdMap<CatalogEntry> byId;
   private IdMap<ResolvedType> types;
   // Keys: lookup key (31 bits) | object id (32 bits).
-  private final Map<Lookup, LongTrie<Descriptor>> indexes = new EnumMap<>(Lookup.class);
+  private final Map<Lookup, LongTrie<CatalogEntry>> indexes = new EnumMap<>(Lookup.class);
+  // Keys: object id (31 bits) | role id (32 bits). Values: the bytes of the role's grant.
+  private LongTrie<Integer> grants = LongTrie.empty();
+  private CatalogUsage usage = CatalogUsage.EMPTY;
   private final LongAdder visited;
   private volatile ReferenceIndex references = ReferenceIndex.EMPTY;
 
-  private CatalogObjects(IdMap<Placed> byId, IdMap<ResolvedType> types, LongAdder visited) {
+  private CatalogObjects(IdMap<CatalogEntry> byId, IdMap<ResolvedType> types, LongAdder visited) {
     this.byId = byId;
     this.types = types;
     this.visited = visited;
   }
 
-  static CatalogObjects of(Collection<Descriptor> objects) {
-    return new CatalogObjects(IdMap.empty(), IdMap.empty(), new LongAdder())
-        .with(objects, List.of());
+  /// Returns a version that lacks even the built-in objects, which {@link #with} adds.
+  static CatalogObjects empty() {
+    return new CatalogObjects(IdMap.empty(), IdMap.empty(), new LongAdder());
   }
 
-  @Nullable Placed placed(int id) {
+  @Nullable CatalogEntry entry(int id) {
     return byId.find(id);
   }
 
   private @Nullable Descriptor find(int id) {
-    Placed placed = byId.find(id);
-    return placed == null ? null : placed.object();
+    CatalogEntry entry = byId.find(id);
+    return entry == null ? null : entry.object();
+  }
+
+  CatalogUsage usage() {
+    return usage;
+  }
+
+  /// Returns the estimated memory of an object and the grants on it; 0 if it does not exist.
+  private long bytesOf(int id) {
+    CatalogEntry entry = byId.find(id);
+    if (entry == null) {
+      return 0;
+    }
+    long[] sum = {entry.bytes};
+    grantsOn(id).forEach((_, bytes) -> sum[0] += bytes);
+    return sum[0];
+  }
+
+  /// Returns the roles that own an object or have any other {@link Grant} on it, by id.
+  List<RoleDescriptor> grantees(int object) {
+    List<RoleDescriptor> roles = new ArrayList<>();
+    grantsOn(object)
+        .forEach((key, _) -> roles.add((RoleDescriptor) Objects.requireNonNull(find((int) key))));
+    visit(roles.size());
+    return roles;
+  }
+
+  private LongTrie<Integer> grantsOn(int object) {
+    return grants.subtree(indexKey(object, 0), Integer.SIZE);
   }
 
   @Nullable ResolvedType type(int oid) {
@@ -76,12 +105,16 @@ final class CatalogObjects {
   }
 
   /// Returns the objects under a key, sorted by id.
-  List<Descriptor> lookUp(Lookup lookup, int key) {
-    LongTrie<Descriptor> found = index(lookup).subtree(indexKey(key, 0), Integer.SIZE);
-    List<Descriptor> objects = new ArrayList<>(found.size());
-    found.forEach((_, object) -> objects.add(object));
-    visit(objects.size());
-    return objects;
+  List<CatalogEntry> entries(Lookup lookup, int key) {
+    LongTrie<CatalogEntry> found = index(lookup).subtree(indexKey(key, 0), Integer.SIZE);
+    List<CatalogEntry> entries = new ArrayList<>(found.size());
+    found.forEach((_, entry) -> entries.add(entry));
+    visit(entries.size());
+    return entries;
+  }
+
+  private List<Descriptor> lookUp(Lookup lookup, int key) {
+    return CatalogEntry.objects(entries(lookup, key));
   }
 
   boolean hasAny(Lookup lookup, int key) {
@@ -126,7 +159,10 @@ final class CatalogObjects {
   }
 
   /// Returns a new version, after first removing `removed` and then adding `written`.
-  CatalogObjects with(Collection<Descriptor> written, Collection<Integer> removed) {
+  ///
+  /// @param packed the {@link PackedTable} of those written tables that have one, by id
+  CatalogObjects with(
+      Collection<Descriptor> written, Collection<Integer> removed, Map<Integer, byte[]> packed) {
     CatalogObjects next = new CatalogObjects(byId, types, visited);
     next.indexes.putAll(indexes);
     Map<Integer, Descriptor> pending = new TreeMap<>();
@@ -143,9 +179,45 @@ final class CatalogObjects {
         changed.add(derived.id());
       }
     }
-    next.addAll(pending.values());
+    next.addAll(pending.values(), packed);
     next.references = referencesAfter(written, removed);
+    next.deriveGrantsAndUsage(this);
     return next;
+  }
+
+  private void deriveGrantsAndUsage(CatalogObjects before) {
+    List<Integer> changed = byId.diff(before.byId);
+    Set<Integer> resized = new HashSet<>(changed);
+    grants = before.grants;
+    for (int id : changed) {
+      RoleDescriptor old = before.role(id);
+      RoleDescriptor now = role(id);
+      if (old != null || now != null) {
+        DescriptorDiff role = new DescriptorDiff(old, now);
+        RoleDescriptor after = role.newRole();
+        for (int object : role.oldRole().objectsDifferingIn(after)) {
+          grants = grants.with(indexKey(object, id), CatalogUsage.bytesOf(after.grantOn(object)));
+          resized.add(object);
+        }
+      }
+    }
+    usage = before.usage;
+    for (int id : resized) {
+      CatalogEntry old = before.entry(id);
+      CatalogEntry now = entry(id);
+      usage = old == null ? usage : usage.plus(old, -before.bytesOf(id));
+      usage = now == null ? usage : usage.plus(now, bytesOf(id));
+    }
+  }
+
+  /// Decodes no table.
+  private @Nullable RoleDescriptor role(int id) {
+    CatalogEntry entry = byId.find(id);
+    return entry != null
+            && entry.database == CatalogSnapshot.CLUSTER
+            && entry.object() instanceof RoleDescriptor role
+        ? role
+        : null;
   }
 
   ReferenceIndex references() {
@@ -198,7 +270,7 @@ final class CatalogObjects {
         : List.of();
   }
 
-  private void addAll(Collection<Descriptor> objects) {
+  private void addAll(Collection<Descriptor> objects, Map<Integer, byte[]> packed) {
     // Order matters: schemas determine the database of other objects, and tables need their types.
     Predicate<Descriptor> inSchema =
         each ->
@@ -218,8 +290,13 @@ final class CatalogObjects {
       if (object instanceof UserDefinedType) {
         var _ = resolution.find(object.id());
       }
-      if (inSchema.test(object)) {
-        add(object instanceof TableDescriptor table ? table.resolved(resolution::find) : object);
+      if (object instanceof TableDescriptor table) {
+        Map<Integer, SqlType> used = new HashMap<>();
+        TableDescriptor resolved =
+            table.resolved(oid -> used.computeIfAbsent(oid, resolution::find));
+        add(resolved, used, packed.get(table.id()));
+      } else if (inSchema.test(object)) {
+        add(object);
       }
     }
   }
@@ -321,32 +398,46 @@ final class CatalogObjects {
   }
 
   private void add(Descriptor object) {
-    Placed placed = new Placed(object, databaseOf(object));
-    byId = byId.with(object.id(), placed);
-    updateIndexes(placed, object);
+    add(object, Map.of(), null);
+  }
+
+  private void add(Descriptor object, Map<Integer, SqlType> used, byte @Nullable [] packed) {
+    int database = databaseOf(object);
+    Map<Lookup, List<Integer>> keys = keys(object, database);
+    int indexEntries = 1 + keys.values().stream().mapToInt(List::size).sum();
+    CatalogEntry entry = new CatalogEntry(object, database, indexEntries, used, packed);
+    byId = byId.with(object.id(), entry);
+    updateIndexes(object.id(), keys, entry);
   }
 
   private void remove(int id) {
-    Placed placed = byId.find(id);
-    if (placed != null) {
+    CatalogEntry entry = byId.find(id);
+    if (entry != null) {
+      Descriptor object = entry.object();
       byId = byId.with(id, null);
-      updateIndexes(placed, null);
-      if (placed.object() instanceof UserDefinedType type) {
+      updateIndexes(id, keys(object, entry.database), null);
+      if (object instanceof UserDefinedType type) {
         type.oids().forEach(oid -> types = types.with(oid, null));
       }
     }
   }
 
-  private void updateIndexes(Placed placed, @Nullable Descriptor value) {
-    visit(1);
+  private static Map<Lookup, List<Integer>> keys(Descriptor object, int database) {
+    Map<Lookup, List<Integer>> keys = new EnumMap<>(Lookup.class);
     for (Lookup lookup : Lookup.values()) {
-      for (int key : lookup.keys(placed.object(), placed.database())) {
-        indexes.put(lookup, index(lookup).with(indexKey(key, placed.object().id()), value));
-      }
+      keys.put(lookup, lookup.keys(object, database));
     }
+    return keys;
   }
 
-  private LongTrie<Descriptor> index(Lookup lookup) {
+  private void updateIndexes(
+      int id, Map<Lookup, List<Integer>> keys, @Nullable CatalogEntry value) {
+    visit(1);
+    keys.forEach((lookup, own) ->
+        own.forEach(key -> indexes.put(lookup, index(lookup).with(indexKey(key, id), value))));
+  }
+
+  private LongTrie<CatalogEntry> index(Lookup lookup) {
     return indexes.getOrDefault(lookup, LongTrie.empty());
   }
 

@@ -5,18 +5,14 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.type.SqlType;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,14 +33,12 @@ public final class CatalogSnapshot {
   public static final int CLUSTER = 0;
 
   private final long version;
-  // The stored size of the version as it was loaded, ignoring later additions.
-  public final long storedBytes;
   private final int scope;
   private final CatalogObjects objects;
   private volatile @Nullable List<Descriptor> all;
   private volatile @Nullable List<RoleDescriptor> roles;
   private volatile @Nullable CustomObjects customObjects;
-  private final Map<Integer, RelationDescriptor> bound = new HashMap<>();
+  private final Map<Integer, RelationDescriptor> views = new HashMap<>();
   private final Routines routines;
   private final PartitionTrees partitions;
   private final Publications publications;
@@ -56,28 +50,20 @@ public final class CatalogSnapshot {
   ///
   /// @param version counts the committed changes
   public CatalogSnapshot(long version, Collection<Descriptor> descriptors) {
-    this(version, descriptors, 0);
+    this(version, CatalogObjects.empty().with(descriptors, List.of(), Map.of()));
   }
 
-  public CatalogSnapshot(long version, Collection<Descriptor> descriptors, long storedBytes) {
-    this(
-        version,
-        storedBytes,
-        CatalogObjects.of(descriptors),
-        CLUSTER,
-        new ConcurrentHashMap<>(),
-        null);
+  CatalogSnapshot(long version, CatalogObjects objects) {
+    this(version, objects, CLUSTER, new ConcurrentHashMap<>(), null);
   }
 
   private CatalogSnapshot(
       long version,
-      long storedBytes,
       CatalogObjects objects,
       int scope,
       Map<Integer, CatalogSnapshot> scopes,
       @Nullable CatalogSnapshot present) {
     this.version = version;
-    this.storedBytes = storedBytes;
     this.scope = scope;
     this.objects = objects;
     this.scopes = scopes;
@@ -108,13 +94,13 @@ public final class CatalogSnapshot {
     scopes.putIfAbsent(scope, this);
     return scopes.computeIfAbsent(
         database,
-        _ -> new CatalogSnapshot(version, storedBytes, objects, database, scopes, present));
+        _ -> new CatalogSnapshot(version, objects, database, scopes, present));
   }
 
   /// Returns this version for a read of the past, which the privileges of a later one limit too.
   public CatalogSnapshot asPastOf(CatalogSnapshot later) {
     return new CatalogSnapshot(
-        version, storedBytes, objects, scope, new ConcurrentHashMap<>(), later);
+        version, objects, scope, new ConcurrentHashMap<>(), later);
   }
 
   /// Returns the later version of {@link #asPastOf}, in the same scope; null if there is none.
@@ -172,16 +158,15 @@ public final class CatalogSnapshot {
 
   /// Returns the same version with objects added, replaced or removed.
   public CatalogSnapshot with(Collection<Descriptor> written, Collection<Integer> removed) {
-    return at(version, storedBytes, written, removed);
+    return at(version, written, removed);
   }
 
   /// Like {@link #with}, but returns another committed version.
   public CatalogSnapshot at(
-      long newVersion, long bytes, Collection<Descriptor> written, Collection<Integer> removed) {
+      long newVersion, Collection<Descriptor> written, Collection<Integer> removed) {
     return new CatalogSnapshot(
         newVersion,
-        bytes,
-        objects.with(written, removed),
+        objects.with(written, removed, Map.of()),
         scope,
         new ConcurrentHashMap<>(),
         present);
@@ -200,9 +185,29 @@ public final class CatalogSnapshot {
 
   /// Returns the visible objects under a key, by id.
   List<Descriptor> lookUp(Lookup lookup, int key) {
-    List<Descriptor> found = objects.lookUp(lookup, key);
-    found.removeIf(object -> find(object.id()) == null);
-    return found;
+    List<CatalogEntry> found = objects.entries(lookup, key);
+    found.removeIf(entry -> !isVisible(entry));
+    return CatalogEntry.objects(found);
+  }
+
+  private boolean isVisible(CatalogEntry entry) {
+    return scope == CLUSTER || entry.database == scope || entry.database == CLUSTER;
+  }
+
+  /// Returns whether an object is visible, without decoding it.
+  public boolean has(int id) {
+    CatalogEntry entry = objects.entry(id);
+    return entry != null && isVisible(entry);
+  }
+
+  public CatalogUsage usage() {
+    return objects.usage();
+  }
+
+  /// Returns the estimated memory of an object in any database, without the grants on it.
+  public long bytesOf(int id) {
+    CatalogEntry entry = objects.entry(id);
+    return entry == null ? 0 : entry.bytes;
   }
 
   /// Returns the ids of the databases whose objects are visible.
@@ -212,10 +217,7 @@ public final class CatalogSnapshot {
 
   /// Returns the visible schemas, functions or types of a class, by id.
   public <D extends Descriptor> List<D> ofKind(Class<D> kind) {
-    return visibleDatabases().stream()
-        .flatMap(database -> ofKind(kind, database).stream())
-        .sorted(Comparator.comparingInt(Descriptor::id))
-        .toList();
+    return ofKind(kind, scope);
   }
 
   <D> List<D> ofKind(Class<D> kind, int database) {
@@ -223,10 +225,7 @@ public final class CatalogSnapshot {
   }
 
   boolean hasFunctions() {
-    return Lists.any(
-        visibleDatabases(),
-        database ->
-            objects.hasAny(Lookup.KIND, Lookup.hash(database, FunctionDescriptor.class.getName())));
+    return objects.hasAny(Lookup.KIND, Lookup.hash(scope, FunctionDescriptor.class.getName()));
   }
 
   static <D> List<D> only(Class<D> kind, List<Descriptor> found) {
@@ -294,10 +293,11 @@ public final class CatalogSnapshot {
     List<Descriptor> known = all;
     if (known == null) {
       known =
-          Stream.concat(Stream.of(CLUSTER), visibleDatabases().stream())
-              .flatMap(database -> objects.lookUp(Lookup.DATABASE, database).stream())
-              .sorted(Comparator.comparingInt(Descriptor::id))
-              .toList();
+          CatalogEntry.objects(
+              Stream.concat(Stream.of(CLUSTER), visibleDatabases().stream())
+                  .flatMap(database -> objects.entries(Lookup.DATABASE, database).stream())
+                  .sorted(Comparator.comparingInt(entry -> entry.id))
+                  .toList());
       all = known;
     }
     objects.visit(known.size());
@@ -305,11 +305,8 @@ public final class CatalogSnapshot {
   }
 
   public @Nullable Descriptor find(int id) {
-    CatalogObjects.Placed placed = objects.placed(id);
-    return placed != null
-            && (scope == CLUSTER || placed.database() == scope || placed.database() == CLUSTER)
-        ? placed.object()
-        : null;
+    CatalogEntry entry = objects.entry(id);
+    return entry != null && isVisible(entry) ? entry.object() : null;
   }
 
   public Routines routines() {
@@ -327,6 +324,10 @@ public final class CatalogSnapshot {
 
   public References references() {
     return new References(this, objects);
+  }
+
+  public CatalogLookups lookups() {
+    return new CatalogLookups(this);
   }
 
   public Tablespaces tablespaces() {
@@ -379,11 +380,17 @@ public final class CatalogSnapshot {
     return role.with(Grant.none(role.id(), object));
   }
 
-  /// Returns all roles as {@linkplain #grantee grantees} of an object.
-  public Collection<RoleDescriptor> grantees(int object) {
-    return temporarySchemaOf(object) == null
-        ? roles()
-        : roles().stream().map(role -> grantee(role, object)).toList();
+  /// Returns the roles that have a {@link Grant} on an object as its {@linkplain #grantee grantees},
+  /// by id.
+  public List<RoleDescriptor> grantees(int object) {
+    SchemaDescriptor temporary = temporarySchemaOf(object);
+    return temporary == null
+        ? objects.grantees(object)
+        : temporary.accessTo(object).grants().stream()
+            .sorted(Comparator.comparingInt(Grant::role))
+            .flatMap(grant -> Stream.ofNullable(find(grant.role())))
+            .map(role -> grantee((RoleDescriptor) role, object))
+            .toList();
   }
 
   /// Returns the temporary schema if a relation or function is in it; else null.
@@ -514,13 +521,9 @@ public final class CatalogSnapshot {
 
   /// Returns the tables that have policies, or have row-level security without any.
   public List<TableDescriptor> secured() {
-    List<TableDescriptor> secured = new ArrayList<>();
-    for (Descriptor other : all()) {
-      if (other instanceof TableDescriptor table && !table.security().equals(RowSecurity.NONE)) {
-        secured.add(table);
-      }
-    }
-    return secured;
+    return visibleDatabases().stream()
+        .flatMap(id -> only(TableDescriptor.class, lookUp(Lookup.SECURED, id)).stream())
+        .toList();
   }
 
   /// Returns the sequences that belong to columns of a table.
@@ -547,28 +550,7 @@ public final class CatalogSnapshot {
   /// Returns the tables that DML on a table may reach through foreign keys, including the table
   /// itself.
   public Set<Integer> reachedFrom(int table) {
-    Set<Integer> reached = new TreeSet<>();
-    Set<Integer> changing = new HashSet<>(Set.of(table));
-    Deque<Integer> left = new ArrayDeque<>(changing);
-    for (Integer id = left.poll(); id != null; id = left.poll()) {
-      List<ForeignKeyDescriptor> keys = table(id).foreignKeys();
-      for (ForeignKeyDescriptor key : keys) {
-        // A child's other parents are looked up only if an action writes the columns of their keys.
-        if (id == table || Lists.any(keys, other -> other.mayRewrite(key))) {
-          reached.add(key.table());
-        }
-      }
-      for (TableDescriptor referenced : partitions.withAncestors(table(id))) {
-        referring(referenced.id()).stream()
-            .filter(
-                child -> Lists.any(child.foreignKeys(), key -> child.inheritedFrom(key.id()) == 0))
-            .map(TableDescriptor::id)
-            .filter(changing::add)
-            .forEach(left::add);
-      }
-    }
-    reached.addAll(changing);
-    return reached;
+    return lookups().reachedFrom(table);
   }
 
   /// Returns whether a name is taken in a schema, by a relation, an index or a composite type.
@@ -581,9 +563,14 @@ public final class CatalogSnapshot {
   /// Returns a relation as the binder sees it.
   public synchronized RelationDescriptor described(Relation relation) {
     return switch (relation) {
-      case TableDescriptor table ->
-          bound.computeIfAbsent(table.id(), _ -> table.relation(schemaName(table.schema())));
-      case ViewDescriptor view -> bound.computeIfAbsent(view.id(), _ -> view.relation(this));
+      case TableDescriptor table -> {
+        CatalogEntry entry = objects.entry(table.id());
+        String schema = schemaName(table.schema());
+        yield entry != null && entry.object().equals(table)
+            ? entry.described(schema)
+            : table.relation(schema);
+      }
+      case ViewDescriptor view -> views.computeIfAbsent(view.id(), _ -> view.relation(this));
       case SequenceDescriptor sequence -> sequence.relation(this);
     };
   }

@@ -44,8 +44,7 @@ public record CronObjects(CatalogSnapshot catalog, SchemaDescriptor schema) {
 
   /// Returns the extension's objects in each database that has them.
   public static List<CronObjects> all(CatalogSnapshot catalog) {
-    return catalog.ofKind(SchemaDescriptor.class).stream()
-        .filter(schema -> schema.extensions().contains(Extension.PG_CRON.sqlName()))
+    return catalog.lookups().schemasWith(Extension.PG_CRON.sqlName()).stream()
         .map(schema -> new CronObjects(catalog.in(schema.database()), schema))
         .toList();
   }

@@ -1,43 +1,60 @@
 package io.halcyon.sql.catalog;
 
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// A persistent map with non-negative `long` keys: a binary radix trie with path compression.
+/// A persistent map with non-negative `long` keys: a binary radix trie with path compression, whose
+/// leaves are sorted arrays. An entry takes about {@link #ENTRY_BYTES}.
 ///
 /// Its shape depends only on its keys, and an update copies one path. {@link #diff} therefore skips
 /// the subtrees that two versions share, which library maps do not offer. Immutable.
 @SuppressWarnings("ReferenceEquality") // identity detects shared subtrees
 final class LongTrie<V> {
-  private static final LongTrie<?> EMPTY = new LongTrie<>(0, 0, null, null, null, 0);
+  static final int ENTRY_BYTES = 20;
 
-  // All keys below this node equal `prefix` except in their lowest `freeBits` bits. `freeBits` is 0
-  // in a leaf.
+  /// A node is a leaf exactly if it has at most this many entries.
+  private static final int LEAF_MAX = 32;
+
+  private static final LongTrie<?> EMPTY = new LongTrie<>(new long[0], new Object[0]);
+
+  // All keys below this node equal `prefix` except in their lowest `freeBits` bits.
   private final long prefix;
   private final int freeBits;
+  private final int size;
   private final @Nullable LongTrie<V> low;
   private final @Nullable LongTrie<V> high;
-  private final @Nullable V value;
-  private final int size;
+  // Empty in a branch.
+  private final long[] keys;
+  private final Object[] values;
 
   interface Visitor<V> {
     void visit(long key, V value);
   }
 
-  private LongTrie(
-      long prefix,
-      int freeBits,
-      @Nullable LongTrie<V> low,
-      @Nullable LongTrie<V> high,
-      @Nullable V value,
-      int size) {
-    this.prefix = prefix;
-    this.freeBits = freeBits;
+  private LongTrie(long[] keys, Object[] values) {
+    this.size = keys.length;
+    this.freeBits = size == 0 ? 0 : differingBits(keys[0], keys[size - 1]);
+    this.prefix = size == 0 ? 0 : keys[0] >>> freeBits << freeBits;
+    this.low = null;
+    this.high = null;
+    this.keys = keys;
+    this.values = values;
+  }
+
+  private LongTrie(LongTrie<V> low, LongTrie<V> high) {
+    this.size = low.size + high.size;
+    this.freeBits = differingBits(low.prefix, high.prefix);
+    this.prefix = low.prefix >>> freeBits << freeBits;
     this.low = low;
     this.high = high;
-    this.value = value;
-    this.size = size;
+    this.keys = EMPTY.keys;
+    this.values = EMPTY.values;
+  }
+
+  private static int differingBits(long one, long other) {
+    return Long.SIZE - Long.numberOfLeadingZeros(one ^ other);
   }
 
   @SuppressWarnings("unchecked") // it holds no value
@@ -50,28 +67,69 @@ final class LongTrie<V> {
   }
 
   @Nullable V get(long key) {
-    return subtree(key, 0).value;
+    LongTrie<V> leaf = descend(key, 0);
+    int at = Arrays.binarySearch(leaf.keys, key);
+    return at < 0 ? null : leaf.value(at);
   }
 
   /// Returns the entries whose keys equal `key` except in their lowest `bits` bits.
   LongTrie<V> subtree(long key, int bits) {
+    LongTrie<V> node = descend(key, bits);
+    if (node.freeBits <= bits) {
+      return (node.prefix ^ key) >>> bits == 0 ? node : empty();
+    }
+    long first = key >>> bits << bits;
+    int from = node.position(first);
+    int to = from;
+    while (to < node.size && (node.keys[to] ^ key) >>> bits == 0) {
+      to++;
+    }
+    return node.slice(from, to);
+  }
+
+  private LongTrie<V> descend(long key, int bits) {
     LongTrie<V> node = this;
-    while (node.freeBits > bits) {
+    while (!node.isLeaf() && node.freeBits > bits) {
       node = node.child(node.isHigh(key));
     }
-    return (node.prefix ^ key) >>> bits == 0 ? node : empty();
+    return node;
   }
 
   /// @param replacement null removes the key
   LongTrie<V> with(long key, @Nullable V replacement) {
-    if (freeBits > 0 && covers(key)) {
-      boolean side = isHigh(key);
-      LongTrie<V> changed = child(side).with(key, replacement);
-      return changed == child(side) ? this : join(changed, child(!side));
+    if (isLeaf()) {
+      return leafWith(key, replacement);
     }
-    LongTrie<V> leaf =
-        replacement == null ? empty() : new LongTrie<>(key, 0, null, null, replacement, 1);
-    return covers(key) ? leaf : join(this, leaf);
+    if (!covers(key)) {
+      return join(this, LongTrie.<V>empty().leafWith(key, replacement));
+    }
+    boolean side = isHigh(key);
+    LongTrie<V> changed = child(side).with(key, replacement);
+    return changed == child(side) ? this : join(changed, child(!side));
+  }
+
+  private LongTrie<V> leafWith(long key, @Nullable V replacement) {
+    int at = position(key);
+    boolean present = at < size && keys[at] == key;
+    if (replacement == (present ? values[at] : null)) {
+      return this;
+    }
+    int rest = present ? at + 1 : at;
+    int to = replacement == null ? at : at + 1;
+    long[] newKeys = Arrays.copyOf(keys, to + size - rest);
+    Object[] newValues = Arrays.copyOf(values, newKeys.length);
+    System.arraycopy(keys, rest, newKeys, to, size - rest);
+    System.arraycopy(values, rest, newValues, to, size - rest);
+    if (replacement != null) {
+      newKeys[at] = key;
+      newValues[at] = replacement;
+    }
+    LongTrie<V> leaf = new LongTrie<>(newKeys, newValues);
+    if (leaf.size <= LEAF_MAX) {
+      return leaf;
+    }
+    int middle = leaf.position(leaf.prefix | (1L << (leaf.freeBits - 1)));
+    return new LongTrie<>(leaf.slice(0, middle), leaf.slice(middle, leaf.size));
   }
 
   /// Joins tries of which neither covers the other.
@@ -79,19 +137,33 @@ final class LongTrie<V> {
     if (one.size == 0 || other.size == 0) {
       return one.size == 0 ? other : one;
     }
-    if (one.prefix > other.prefix) {
-      return join(other, one);
+    LongTrie<V> branch =
+        one.prefix < other.prefix ? new LongTrie<>(one, other) : new LongTrie<>(other, one);
+    return branch.size > LEAF_MAX ? branch : branch.flattened();
+  }
+
+  /// Returns a leaf with the same entries, however many they are.
+  private LongTrie<V> flattened() {
+    if (isLeaf()) {
+      return this;
     }
-    int bits = Long.SIZE - Long.numberOfLeadingZeros(one.prefix ^ other.prefix);
-    return new LongTrie<>(
-        one.prefix >>> bits << bits, bits, one, other, null, one.size + other.size);
+    long[] allKeys = new long[size];
+    Object[] allValues = new Object[size];
+    int[] next = {0};
+    forEach((key, value) -> {
+      allKeys[next[0]] = key;
+      allValues[next[0]++] = value;
+    });
+    return new LongTrie<>(allKeys, allValues);
   }
 
   /// Visits the entries in key order.
   void forEach(Visitor<V> visitor) {
-    if (value != null) {
-      visitor.visit(prefix, value);
-    } else if (size > 0) {
+    if (isLeaf()) {
+      for (int i = 0; i < size; i++) {
+        visitor.visit(keys[i], value(i));
+      }
+    } else {
       child(false).forEach(visitor);
       child(true).forEach(visitor);
     }
@@ -102,16 +174,51 @@ final class LongTrie<V> {
     if (this == other) {
       return;
     }
-    if (freeBits < other.freeBits) {
+    if (isLeaf() || other.isLeaf()) {
+      flattened().diffLeaves(other.flattened(), changed);
+    } else if (freeBits < other.freeBits) {
       other.diff(this, changed);
-    } else if (size == 0 || other.size == 0 || !covers(other.prefix)) {
+    } else if (!covers(other.prefix)) {
       join(this, other).forEach((key, _) -> changed.accept(key));
-    } else if (freeBits > 0) {
+    } else {
       child(false).diff(other.subtree(prefix, freeBits - 1), changed);
       child(true).diff(other.subtree(child(true).prefix, freeBits - 1), changed);
-    } else if (value != other.value) {
-      changed.accept(prefix);
     }
+  }
+
+  private void diffLeaves(LongTrie<V> other, LongConsumer changed) {
+    int own = 0;
+    int theirs = 0;
+    while (own < size || theirs < other.size) {
+      if (theirs == other.size || (own < size && keys[own] < other.keys[theirs])) {
+        changed.accept(keys[own++]);
+      } else if (own == size || keys[own] > other.keys[theirs]) {
+        changed.accept(other.keys[theirs++]);
+      } else if (values[own++] != other.values[theirs++]) {
+        changed.accept(keys[own - 1]);
+      }
+    }
+  }
+
+  /// Returns the position in a leaf of the first key that is not less than `key`.
+  private int position(long key) {
+    int at = Arrays.binarySearch(keys, key);
+    return at < 0 ? -at - 1 : at;
+  }
+
+  private LongTrie<V> slice(int from, int to) {
+    return from == to
+        ? empty()
+        : new LongTrie<>(Arrays.copyOfRange(keys, from, to), Arrays.copyOfRange(values, from, to));
+  }
+
+  @SuppressWarnings("unchecked") // only `with` adds values
+  private V value(int at) {
+    return (V) values[at];
+  }
+
+  private boolean isLeaf() {
+    return low == null;
   }
 
   private boolean covers(long key) {

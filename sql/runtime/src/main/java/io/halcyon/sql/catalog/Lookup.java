@@ -9,7 +9,8 @@ import java.util.List;
 enum Lookup {
   /// By database id; roles and databases are under {@link CatalogSnapshot#CLUSTER}.
   DATABASE,
-  /// By the hash of a database and a class. Relations are left out.
+  /// By the hash of a class with the object's database, and with {@link CatalogSnapshot#CLUSTER}.
+  /// Relations are left out.
   KIND,
   /// By the hash of an {@link ObjectName}.
   NAME,
@@ -27,7 +28,19 @@ enum Lookup {
   /// By the ids of indexes and constraints, and by storage numbers.
   PART,
   /// Cached tables, all under 0.
-  CACHED;
+  CACHED,
+  /// Tables with row-level security or policies, by database id.
+  SECURED,
+  /// Tables with an index that queries must not read, all under 0.
+  INVALID_INDEX,
+  /// Tables that have left or joined a colocation group, all under 0.
+  MOVED,
+  /// Schemas, by the hash of each extension that is installed in them.
+  EXTENSION,
+  /// Roles, by the groups of which they are members or administrators.
+  GROUP,
+  /// Roles, by the owners whose future objects their default privileges concern.
+  DEFAULT_PRIVILEGE;
 
   static int hash(int within, String name) {
     return name.hashCode() + within * 0x9E3779B9;
@@ -39,7 +52,8 @@ enum Lookup {
       case KIND ->
           object instanceof Relation
               ? List.of()
-              : List.of(hash(database, object.getClass().getName()));
+              : Lists.map(
+ List.of(database, CatalogSnapshot.CLUSTER), within -> hash(within, object.getClass().getName()));
       case NAME -> Lists.map(ObjectName.of(object), each -> hash(each.within(), each.name()));
       case UNQUALIFIED_NAME ->
           object instanceof UserDefinedType || object instanceof FunctionDescriptor
@@ -61,6 +75,28 @@ enum Lookup {
       case PART -> parts(object);
       case CACHED ->
           object instanceof TableDescriptor table && table.cached() ? List.of(0) : List.of();
+      case SECURED ->
+          object instanceof TableDescriptor table && !table.security().equals(RowSecurity.NONE)
+              ? List.of(database)
+              : List.of();
+      case INVALID_INDEX ->
+          object instanceof TableDescriptor table
+                  && Lists.any(table.indexes(), index -> !index.isPublic())
+              ? List.of(0)
+              : List.of();
+      case MOVED ->
+          object instanceof TableDescriptor table && table.lastMove() != null
+              ? List.of(0)
+              : List.of();
+      case EXTENSION ->
+          object instanceof SchemaDescriptor schema
+              ? Lists.map(schema.extensions(), name -> hash(0, name))
+              : List.of();
+      case GROUP -> object instanceof RoleDescriptor role ? role.groups() : List.of();
+      case DEFAULT_PRIVILEGE ->
+          object instanceof RoleDescriptor role
+              ? role.defaults().stream().map(DefaultPrivilege::owner).distinct().toList()
+              : List.of();
     };
   }
 

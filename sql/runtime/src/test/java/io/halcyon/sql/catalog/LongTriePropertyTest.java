@@ -18,9 +18,9 @@ class LongTriePropertyTest {
   void everyVersionBehavesLikeASortedMap(RandomGenerator random) {
     List<Version> versions =
         new ArrayList<>(List.of(new Version(LongTrie.empty(), new TreeMap<>())));
-    for (int i = 0; i < 300; i++) {
+    for (int i = 0; i < 600; i++) {
       Version from = versions.get(Math.max(0, i - random.nextInt(3)));
-      long key = (random.nextLong(4) << 61) | random.nextLong(24);
+      long key = (random.nextLong(4) << 61) | random.nextLong(random.nextBoolean() ? 40 : 400);
       Object value = random.nextInt(3) == 0 ? null : new Object();
       NavigableMap<Long, Object> model = new TreeMap<>(from.model());
       model.compute(key, (_, _) -> value);
@@ -29,9 +29,11 @@ class LongTriePropertyTest {
 
       assertThat(trie.get(key)).isSameAs(value);
       List<Object> near = new ArrayList<>();
-      trie.subtree(key, 3).forEach((_, each) -> near.add(each));
+      int bits = random.nextInt(10);
+      long mask = (1L << bits) - 1;
+      trie.subtree(key, bits).forEach((_, each) -> near.add(each));
       assertThat(near)
-          .containsExactlyElementsOf(model.subMap(key & ~7L, true, key | 7, true).values());
+          .containsExactlyElementsOf(model.subMap(key & ~mask, true, key | mask, true).values());
       Version other = versions.get(random.nextInt(versions.size()));
       List<Long> changed = new ArrayList<>();
       trie.diff(other.trie(), changed::add);

@@ -1,5 +1,6 @@
 package io.halcyon.sql.auth.privilege;
 
+import java.util.TreeSet;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.AclEntry;
@@ -203,7 +204,7 @@ public final class Acl {
     Map<Integer, List<Item>> byGrantee =
         items.stream().collect(Collectors.groupingBy(Item::grantee));
     List<Descriptor> changed = new ArrayList<>();
-    for (RoleDescriptor role : catalog.grantees(object)) {
+    for (RoleDescriptor role : rolesConcerned(byGrantee.keySet())) {
       Set<Privilege> plain = EnumSet.noneOf(Privilege.class);
       Set<AclEntry> entries = new HashSet<>();
       for (Item item : byGrantee.getOrDefault(role.id(), List.of())) {
@@ -228,6 +229,21 @@ public final class Acl {
       changed.add(temporary.withGrants(object, grants));
     }
     return Lists.filter(changed, each -> !each.equals(catalog.find(each.id())));
+  }
+
+  /// Returns, by id, the roles that have a grant on the object or may get one.
+  private List<RoleDescriptor> rolesConcerned(Set<Integer> grantees) {
+    Set<Integer> ids = new TreeSet<>(grantees);
+    ids.add(owner);
+    ids.add(PUBLIC);
+    catalog.grantees(object).forEach(role -> ids.add(role.id()));
+    List<RoleDescriptor> roles = new ArrayList<>();
+    for (int id : ids) {
+      if (catalog.find(id) instanceof RoleDescriptor role) {
+        roles.add(catalog.grantee(role, object));
+      }
+    }
+    return roles;
   }
 
   private List<Grant> grants(List<Descriptor> roles) {

@@ -1,5 +1,6 @@
 package io.halcyon.sql.auth.role;
 
+import java.util.stream.Stream;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.RoleSpec;
@@ -115,7 +116,7 @@ public final class DefaultPrivileges {
     int owner = edit.snapshot().owner(made.id()).id();
     List<Acl.Item> granted = new ArrayList<>();
     List<Acl.Item> revoked = new ArrayList<>();
-    for (RoleDescriptor role : edit.snapshot().roles()) {
+    for (RoleDescriptor role : edit.snapshot().lookups().rolesWithDefaultsFrom(owner)) {
       for (DefaultPrivilege each : role.defaults()) {
         if (each.isOn(made, owner, edit.snapshot())) {
           (each.revoked() ? revoked : granted)
@@ -135,7 +136,7 @@ public final class DefaultPrivileges {
 
   /// Returns whether any default privilege names the role, as grantee or as owner.
   static boolean referencesRole(RoleDescriptor role, CatalogSnapshot catalog) {
-    return catalog.roles().stream()
+    return Stream.concat(Stream.of(role), catalog.lookups().rolesWithDefaultsFrom(role.id()).stream())
         .anyMatch(grantee ->
             grantee.defaults().stream()
                 .filter(each -> each.holdsSomewhere(catalog))
@@ -144,7 +145,7 @@ public final class DefaultPrivileges {
 
   /// Removes the default privileges on objects that a role creates in this database.
   static void removeOwnedBy(RoleDescriptor owner, CatalogEdit edit) {
-    for (RoleDescriptor role : List.copyOf(edit.snapshot().roles())) {
+    for (RoleDescriptor role : edit.snapshot().lookups().rolesWithDefaultsFrom(owner.id())) {
       Set<DefaultPrivilege> left = new HashSet<>(role.defaults());
       if (left.removeIf(each -> each.owner() == owner.id() && each.holdsIn(edit.snapshot()))) {
         edit.put(role.withDefaults(left));

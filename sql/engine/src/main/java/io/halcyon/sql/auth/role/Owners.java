@@ -100,9 +100,11 @@ public final class Owners {
       }
       transferRevokedPrivileges(edit, object, owner.id());
     }
-    for (RoleDescriptor role : List.copyOf(edit.snapshot().roles())) {
-      if (Lists.any(given, role.owns()::contains)) {
-        edit.put(role.disowning(given));
+    for (int object : given) {
+      for (RoleDescriptor role : edit.snapshot().grantees(object)) {
+        if (role.owns().contains(object)) {
+          edit.put(role.disowning(given));
+        }
       }
     }
     // The bootstrap superuser implicitly owns every object that no other role lists.

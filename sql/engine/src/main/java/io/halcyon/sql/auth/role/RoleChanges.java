@@ -346,7 +346,7 @@ public final class RoleChanges {
             || role.privileges().keySet().stream()
                 .anyMatch(object -> catalog().whole().find(object) != null);
     List<String> policies = new ArrayList<>();
-    for (TableDescriptor table : catalog().whole().secured()) {
+    for (TableDescriptor table : catalog().whole().lookups().tablesWithPoliciesFor(role.id())) {
       for (Policy policy : table.security().policies()) {
         if (policy.roles().contains(role.id())) {
           policies.add("target of " + policy.described(table));
@@ -363,10 +363,8 @@ public final class RoleChanges {
                   .formatted(role.name()))
           .withDetail(policies.isEmpty() ? null : String.join("\n", policies));
     }
-    for (RoleDescriptor member : catalog().roles()) {
-      if (member.memberOf().contains(role.id()) || member.administers(role.id())) {
-        put(member.withMembership(role.id(), null));
-      }
+    for (RoleDescriptor member : catalog().lookups().rolesIn(role.id())) {
+      put(member.withMembership(role.id(), null));
     }
     transaction.edit().remove(role.id());
   }

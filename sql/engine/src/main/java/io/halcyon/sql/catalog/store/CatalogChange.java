@@ -53,7 +53,7 @@ final class CatalogChange {
         written.add(merged(old, own, theirs));
       }
     }
-    CatalogSnapshot both = other.at(after.version(), after.storedBytes, written, removed);
+    CatalogSnapshot both = other.at(after.version(), written, removed);
     for (Descriptor object : written) {
       RecordedReferences references = after.references().current(object.id());
       if (references != null) {
@@ -61,7 +61,11 @@ final class CatalogChange {
       }
     }
     if (Lists.any(changes, CatalogChange::addsToRole)) {
-      other.roles().forEach(role -> requireMembershipsAllowed(role, both));
+      for (int id : other.changedIds(before)) {
+        if (other.find(id) instanceof RoleDescriptor role) {
+          requireMembershipsAllowed(role, both);
+        }
+      }
     }
     return both;
   }

@@ -48,7 +48,6 @@ final class CatalogRows {
   private final Map<Integer, Descriptor> objects = new TreeMap<>();
   private final Set<Integer> splitRoles = new HashSet<>();
   private final List<Grant> grants = new ArrayList<>();
-  private long bytes;
 
   /// @param known supplies the grants whose rows are not added; null if all rows are
   CatalogRows(@Nullable CatalogSnapshot known) {
@@ -109,9 +108,7 @@ final class CatalogRows {
       }
     }
     Descriptor object = DescriptorCodec.parse(value);
-    if (!(object instanceof RoleDescriptor role)) {
-      bytes += value.length;
-    } else if (isSplit(value)) {
+    if (object instanceof RoleDescriptor role && isSplit(value)) {
       splitRoles.add(role.id());
       if (known != null && known.find(role.id()) instanceof RoleDescriptor old) {
         object = role.withObjectsOf(old);
@@ -134,14 +131,5 @@ final class CatalogRows {
     }
     grants.clear();
     return List.copyOf(objects.values());
-  }
-
-  /// Returns the size of the objects as {@link CatalogSize} counts it.
-  long bytes() {
-    return bytes
-        + objects().stream()
-            .filter(RoleDescriptor.class::isInstance)
-            .mapToLong(CatalogSize::of)
-            .sum();
   }
 }

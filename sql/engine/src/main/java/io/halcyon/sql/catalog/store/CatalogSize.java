@@ -1,72 +1,173 @@
 package io.halcyon.sql.catalog.store;
 
 import io.halcyon.core.failure.SqlState;
-import io.halcyon.sql.catalog.AclEntry;
+import io.halcyon.core.tenant.FairShare;
+import io.halcyon.sql.ast.AlterAction;
+import io.halcyon.sql.ast.DataStatement;
+import io.halcyon.sql.ast.ObjectStatement;
+import io.halcyon.sql.ast.RoleStatement;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogUsage;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
-import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.ValueLimit;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 
-/// Limits the size of the catalog while one transaction edits it. Each router holds the whole
-/// catalog in memory, in several versions. A catalog that did not fit would crash all routers, and
-/// again at every restart. Not thread-safe.
-final class CatalogSize {
-  private static final long BYTES_MAX = ValueLimit.BYTES_MAX / 2;
+/// Limits the memory of the catalog, and shares it among databases and roles
+/// (docs/internals/catalog-memory.md). Each router holds the whole catalog. One that did not fit
+/// would crash all routers, and again at every restart.
+///
+/// Only growth is checked, so a catalog of any size opens and can shrink.
+///
+/// @param capacity in bytes, as {@link CatalogUsage} counts them
+public record CatalogSize(long capacity) {
+  public static final CatalogSize OF_HEAP = new CatalogSize(Runtime.getRuntime().maxMemory() / 6);
 
-  /// The size that is counted for a role's ownership of an object, or for its privileges on one.
-  private static final int GRANT_BYTES = 16;
+  /// The growth that needs no second check: that of a setting, or of a drop's side effects.
+  private static final int SMALL_BYTES = 4096;
 
-  private CatalogSnapshot measured;
-  private long total;
-  private long temporary;
-
-  /// @param base a committed version, with the session's temporary tables
   CatalogSize(CatalogSnapshot base) {
-    measured = base.whole();
-    temporary = base.temporary().stream().mapToLong(CatalogSize::of).sum();
-    total = base.storedBytes + temporary;
+    this(OF_HEAP.capacity);
   }
 
-  /// Checks that the catalog is within the limit or has not grown, so that an oversized catalog can
-  /// still shrink.
+  /// Checks what one statement has added to a transaction's catalog.
   ///
-  /// @param base a committed version, with the session's temporary tables
-  /// @return the size in bytes of the temporary tables' definitions
+  /// @param before the transaction's catalog before the statement
+  /// @param superuser whether a superuser runs it
+  /// @return the size in bytes of the definitions of the session's temporary tables
   /// @throws SqlError 54000
-  long require(CatalogSnapshot base, CatalogSnapshot now) {
-    for (DescriptorDiff change : DescriptorDiff.between(measured, now.whole())) {
-      long more = of(change.newDescriptor()) - of(change.oldDescriptor());
-      total += more;
-      temporary += SchemaDescriptor.isTemporary(change.latest()) ? more : 0;
+  public long require(
+      Statement statement, CatalogSnapshot before, CatalogEdit edit, boolean superuser) {
+    CatalogSnapshot now = edit.snapshot();
+    if (!removes(statement) && !(superuser && isAdministrative(statement, before, now))) {
+      require(before, now);
+      requireSmallTransaction(edit, before);
     }
-    measured = now.whole();
-    if (total > BYTES_MAX && total > new CatalogSize(base).total) {
-      throw new SqlError(SqlState.PROGRAM_LIMIT_EXCEEDED, "the catalog would be too large")
-          .withDetail(
-              "The definitions of all objects would take %d bytes; the limit is %d."
-                  .formatted(total, BYTES_MAX))
-          .withHint(
-              "Drop unused objects, or increase the heap of all routers: the catalog may use "
-                  + "one sixteenth of it.");
-    }
-    return temporary;
+    return now.temporary().stream().mapToLong(each -> now.bytesOf(each.id())).sum();
   }
 
-  /// Returns the size in bytes that is counted for an object.
-  static long of(@Nullable Descriptor object) {
-    if (object instanceof RoleDescriptor role) {
-      long grants = (long) role.owns().size() + role.privileges().size() + role.forgone().size();
-      for (Set<AclEntry> entries : role.entries().values()) {
-        grants += entries.size();
+  /// Checks that each holder that has grown is within its share.
+  ///
+  /// @throws SqlError 54000
+  public long require(CatalogSnapshot before, CatalogSnapshot now) {
+    now.usage().grownSince(before.usage()).forEach(holder -> requireShare(holder, before, now));
+    return now.temporary().stream().mapToLong(each -> now.bytesOf(each.id())).sum();
+  }
+
+  /// Checks new definitions again on the newest catalog, which concurrent transactions have grown
+  /// unseen by each other.
+  ///
+  /// @throws SqlError 54000
+  public void requireAtCommit(CatalogSnapshot committed, CatalogSnapshot now) {
+    Map<Integer, Long> growth = new HashMap<>();
+    for (DescriptorDiff change : DescriptorDiff.between(committed.whole(), now.whole())) {
+      Descriptor object = change.latest();
+      int database = now.databaseOf(object);
+      if (database != CatalogSnapshot.CLUSTER && !SchemaDescriptor.isTemporary(object)) {
+        growth.merge(
+            database, now.bytesOf(object.id()) - committed.bytesOf(object.id()), Long::sum);
       }
-      return DescriptorCodec.format(role.withoutObjects()).length + GRANT_BYTES * grants;
     }
-    return object == null ? 0 : DescriptorCodec.format(object).length;
+    growth.forEach((database, bytes) -> {
+      if (bytes > SMALL_BYTES) {
+        requireShare(database, committed, now);
+      }
+    });
+  }
+
+  /// These can add a little, such as the record of a revoked default or a hidden key column.
+  private static boolean removes(Statement statement) {
+    return switch (statement) {
+      case ObjectStatement.Drop _,
+          ObjectStatement.DropDatabase _,
+          RoleStatement.DropRole _,
+          RoleStatement.DropOwned _,
+          DataStatement.Truncate _ ->
+          true;
+      case RoleStatement.GrantPrivileges privileges -> !privileges.grant();
+      case RoleStatement.GrantRole membership -> !membership.grant();
+      case RoleStatement.AlterDefaultPrivileges defaults -> !defaults.action().grant();
+      case TableStatement.AlterTable alter ->
+          alter.actions().stream()
+              .allMatch(each ->
+                  each instanceof AlterAction.DropColumn
+                      || each instanceof AlterAction.DropConstraint);
+      default -> false;
+    };
+  }
+
+  /// A superuser's roles and databases may take the capacity once more. Small changes of existing
+  /// ones, such as limits, are never refused.
+  private boolean isAdministrative(
+      Statement statement, CatalogSnapshot before, CatalogSnapshot now) {
+    long total = now.usage().totalBytes();
+    boolean fits = total <= 2 * capacity;
+    return switch (statement) {
+      case RoleStatement.CreateRole _, ObjectStatement.CreateDatabase _ -> fits;
+      case RoleStatement _, ObjectStatement.AlterDatabase _, ObjectStatement.SetOwner _ ->
+          fits || total - before.usage().totalBytes() <= SMALL_BYTES;
+      default -> false;
+    };
+  }
+
+  /// No other transaction sees these bytes, and many may be open.
+  private void requireSmallTransaction(CatalogEdit edit, CatalogSnapshot before) {
+    long total = edit.snapshot().usage().totalBytes();
+    long added = total - edit.base().usage().totalBytes();
+    if (added > capacity / 2 && total > before.usage().totalBytes()) {
+      throw tooLarge()
+          .withDetail(
+              "The transaction would add %d bytes to database \"%s\"; one may add %d."
+                  .formatted(added, before.database().name(), capacity / 2))
+          .withHint("Create the objects in several transactions.");
+    }
+  }
+
+  private void requireShare(int holder, CatalogSnapshot before, CatalogSnapshot now) {
+    CatalogUsage usage = now.usage();
+    long held = usage.bytesOf(holder);
+    // Anyone who may create holders could otherwise empty the reserve with small ones.
+    long claimed = before.whole().has(holder) ? held : held + reserve() / 2;
+    if (FairShare.admits(capacity, capacity - usage.totalBytes(), claimed, claimed, false)) {
+      return;
+    }
+    int largest = usage.largestHolder();
+    String detail =
+        "All definitions would take %d of %d bytes, of which %s would hold %d."
+            .formatted(usage.totalBytes(), capacity, nameOf(holder, now), held);
+    if (largest != holder) {
+      detail += " The most, %d, is held by %s.".formatted(usage.bytesOf(largest), nameOf(largest, now));
+    }
+    throw tooLarge()
+        .withDetail(detail + " The last tenth is kept for databases that hold little.")
+        .withHint(
+            "Drop unused objects, or increase the heap of all routers: the catalog may use "
+                + "one sixth of it.");
+  }
+
+  private long reserve() {
+    return capacity - FairShare.ofLoneTenant(capacity);
+  }
+
+  private static SqlError tooLarge() {
+    return new SqlError(SqlState.PROGRAM_LIMIT_EXCEEDED, "the catalog would be too large");
+  }
+
+  private static String nameOf(int holder, CatalogSnapshot catalog) {
+    Descriptor object = Objects.requireNonNull(catalog.find(holder));
+    String kind =
+        switch (object) {
+          case DatabaseDescriptor _ -> "database";
+          case RoleDescriptor _ -> "role";
+          default -> "tablespace";
+        };
+    return "%s \"%s\"".formatted(kind, object.name());
   }
 }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog.store;
 
+import io.halcyon.sql.catalog.CatalogLoader;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.LockStrength;
@@ -60,9 +61,16 @@ public final class CatalogStore {
   public static CatalogSnapshot load(StorageReads transaction) {
     long version = version(transaction);
     CatalogRows rows = new CatalogRows(null);
+    CatalogLoader loader = new CatalogLoader();
     PrefixScan.forEach(
-        transaction, CatalogIndex.OBJECTS.key().toBytes(), (_, value) -> rows.add(value));
-    CatalogSnapshot catalog = new CatalogSnapshot(version, rows.objects(), rows.bytes());
+        transaction,
+        CatalogIndex.OBJECTS.key().toBytes(),
+        (_, value) -> {
+          if (!loader.addIfTable(value)) {
+            rows.add(value);
+          }
+        });
+    CatalogSnapshot catalog = loader.load(version, rows.objects());
     if (!catalog.references().unbound().isEmpty()) {
       PrefixScan.forEach(
           transaction,
@@ -78,6 +86,14 @@ public final class CatalogStore {
   ///
   /// @param known the complete catalog of any committed version, older or newer
   public static CatalogSnapshot load(
+      Storage storage, StorageReads transaction, CatalogSnapshot known) {
+    CatalogSnapshot refreshed = refreshed(storage, transaction, known);
+    return refreshed == null ? load(transaction) : refreshed;
+  }
+
+  /// Like {@link #load(Storage, StorageReads, CatalogSnapshot)}, but returns null instead of reading
+  /// the whole catalog.
+  public static @Nullable CatalogSnapshot refreshed(
       Storage storage, StorageReads transaction, CatalogSnapshot known) {
     byte[] value = transaction.getValidated(versionKey());
     long version = version(value);
@@ -99,7 +115,7 @@ public final class CatalogStore {
           storage.<@Nullable SortedSet<Long>>readSnapshot(
               now -> LOG.between(now, version, known.version()));
     }
-    return changed == null ? load(transaction) : refresh(transaction, known, version, changed);
+    return changed == null ? null : refresh(transaction, known, version, changed);
   }
 
   private static CatalogSnapshot refresh(
@@ -136,9 +152,7 @@ public final class CatalogStore {
       }
     }
     List<Integer> ids = all.stream().map(CatalogRows::objectId).distinct().toList();
-    long replaced = ids.stream().mapToLong(id -> CatalogSize.of(known.find(id))).sum();
-    CatalogSnapshot catalog =
-        known.at(version, known.storedBytes - replaced + rows.bytes(), rows.objects(), ids);
+    CatalogSnapshot catalog = known.at(version, rows.objects(), ids);
     references.forEach(value -> ReferenceRows.addTo(catalog, value));
     return catalog;
   }

@@ -70,12 +70,14 @@ final class CatalogWriter {
     // A restore can bring a built-in object back.
     List<Integer> dropped =
         Lists.filter(ids, id -> id >= CatalogSnapshot.FIRST_USER_ID && after.find(id) == null);
-    for (RoleDescriptor role : after.roles()) {
-      RoleDescriptor pruned = withoutGrantsOn(dropped, role);
-      if (!pruned.equals(role)) {
-        changes.put(role.id(), new DescriptorDiff(before.find(role.id()), pruned));
+    Map<Integer, RoleDescriptor> pruned = new TreeMap<>();
+    for (int object : dropped) {
+      for (RoleDescriptor role : after.grantees(object)) {
+        pruned.put(
+            role.id(), pruned.getOrDefault(role.id(), role).with(Grant.none(role.id(), object)));
       }
     }
+    pruned.forEach((id, role) -> changes.put(id, new DescriptorDiff(before.find(id), role)));
     changes.forEach(this::writeObject);
     writeReferences(Lists.filter(changes.values(), CatalogWriter::redefines), after);
     writeVersion(before.version() + 1);
@@ -110,15 +112,6 @@ final class CatalogWriter {
         transaction.put(ReferenceRows.key(id), ReferenceRows.format(recorded));
       }
     }
-  }
-
-  private static RoleDescriptor withoutGrantsOn(List<Integer> objects, RoleDescriptor role) {
-    RoleDescriptor left = role;
-    for (int object : objects) {
-      Grant none = Grant.none(role.id(), object);
-      left = role.grantOn(object).equals(none) ? left : left.with(none);
-    }
-    return left;
   }
 
   private void writeObject(int id, DescriptorDiff change) {

@@ -139,12 +139,10 @@ public record DatabaseDdlExecutor(CatalogEditor editor) {
     awaitUnused(database, drop.force());
     CatalogSnapshot inside = editor.snapshot().in(database.id());
     List<Integer> dropped = new ArrayList<>(List.of(database.id()));
-    for (Descriptor object : inside.all()) {
-      if (inside.databaseOf(object) == database.id()) {
+    for (Descriptor object : inside.lookups().ownObjects()) {
         dropped.add(object.id());
         if (object instanceof TableDescriptor table) {
           editor.transaction().storages().drop(table);
-        }
       }
     }
     edit().removeAll(dropped);

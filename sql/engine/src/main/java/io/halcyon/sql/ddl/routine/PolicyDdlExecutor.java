@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.routine;
 
+import io.halcyon.sql.catalog.CatalogLookups;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Expression;
@@ -114,7 +115,9 @@ public record PolicyDdlExecutor(CatalogEditor editor) {
   /// Removes roles from all policies, for `DROP OWNED`. A policy with no role left is dropped.
   public void removeRoles(List<RoleSpec> leaving) {
     List<Integer> gone = roles(leaving, List.of());
-    for (TableDescriptor table : editor.snapshot().secured()) {
+    CatalogLookups lookups = editor.snapshot().lookups();
+    for (TableDescriptor table :
+        gone.stream().flatMap(role -> lookups.tablesWithPoliciesFor(role).stream()).distinct().toList()) {
       for (Policy policy : table.security().policies()) {
         List<Integer> left = Lists.filter(policy.roles(), role -> !gone.contains(role));
         if (left.size() < policy.roles().size()) {

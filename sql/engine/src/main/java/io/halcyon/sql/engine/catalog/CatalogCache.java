@@ -1,5 +1,12 @@
 package io.halcyon.sql.engine.catalog;
 
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.Failure;
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.TimeUnit;
+import java.lang.ref.WeakReference;
+import java.time.Duration;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.context.SessionContext;
@@ -10,7 +17,12 @@ import java.util.List;
 /// Reads the catalog, and keeps the newest version that this process has read, so that a later read
 /// fetches only the changes. Thread-safe.
 public final class CatalogCache {
+  private static final Duration TURN_MAX = Duration.ofMinutes(1);
+
   private final Storage storage;
+  private final ReentrantLock loading = new ReentrantLock(true);
+  // Guarded by `loading`.
+  private WeakReference<@Nullable LayoutCache> lastLoaded = new WeakReference<>(null);
   private volatile long firstAfterMigration;
   private volatile LayoutCache newest =
       new LayoutCache(
@@ -95,7 +107,39 @@ public final class CatalogCache {
   }
 
   private LayoutCache layouts(StorageReads transaction, LayoutCache known) {
-    CatalogSnapshot seen = CatalogStore.load(storage, transaction, known.snapshot());
+    CatalogSnapshot seen = CatalogStore.refreshed(storage, transaction, known.snapshot());
+    return seen == null ? loadWhole(transaction) : adopt(known, seen);
+  }
+
+  /// Sessions take turns and share the result, because a copy for each would exhaust the heap.
+  private LayoutCache loadWhole(StorageReads transaction) {
+    awaitTurn();
+    try {
+      LayoutCache last = lastLoaded.get();
+      if (last != null && last.snapshot().version() == CatalogStore.peekVersion(transaction)) {
+        return last;
+      }
+      LayoutCache known = newest;
+      LayoutCache loaded = adopt(known, CatalogStore.load(storage, transaction, known.snapshot()));
+      lastLoaded = new WeakReference<>(loaded);
+      return loaded;
+    } finally {
+      loading.unlock();
+    }
+  }
+
+  private void awaitTurn() {
+    try {
+      if (loading.tryLock(TURN_MAX.toNanos(), TimeUnit.NANOSECONDS)) {
+        return;
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    throw new HalcyonException(new Failure.Unavailable("the router is still reading the catalog"));
+  }
+
+  private LayoutCache adopt(LayoutCache known, CatalogSnapshot seen) {
     long version = seen.version();
     if (known.snapshot().version() == version) {
       return known;

@@ -1,5 +1,7 @@
 package io.halcyon.sql.engine.catalog;
 
+import org.jspecify.annotations.Nullable;
+import java.lang.ref.SoftReference;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -16,13 +18,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
-/// Caches the table layouts of one catalog version, and builds them on first use. Thread-safe.
+/// Caches the table layouts of one catalog version, and builds them on first use. The layouts of
+/// a full catalog would not fit in the heap, so the collector discards the unused ones. Thread-safe.
 public final class LayoutCache {
   private final CatalogView view;
   private final SessionContext session;
   private final LongSupplier firstAfterMigration;
-  private final IdMap<TableLayout> inherited;
-  private final AtomicReference<IdMap<TableLayout>> layouts;
+  private final IdMap<SoftReference<TableLayout>> inherited;
+  private final AtomicReference<IdMap<SoftReference<TableLayout>>> layouts;
   private final Map<Integer, LayoutCache> byDatabase = new ConcurrentHashMap<>();
 
   /// @param session supplies the settings for parsing the SQL texts in the catalog
@@ -45,8 +48,8 @@ public final class LayoutCache {
       CatalogSnapshot snapshot,
       SessionContext session,
       LongSupplier firstAfterMigration,
-      AtomicReference<IdMap<TableLayout>> layouts,
-      IdMap<TableLayout> inherited) {
+      AtomicReference<IdMap<SoftReference<TableLayout>>> layouts,
+      IdMap<SoftReference<TableLayout>> inherited) {
     this.firstAfterMigration = firstAfterMigration;
     this.inherited = inherited;
     this.layouts = layouts;
@@ -56,10 +59,10 @@ public final class LayoutCache {
 
   /// Returns a cache for a changed catalog version. It reuses the layouts of unchanged tables.
   public LayoutCache updatedTo(CatalogSnapshot changed) {
-    IdMap<TableLayout> kept = cached();
+    IdMap<SoftReference<TableLayout>> kept = cached();
     for (int id : snapshot().changedIds(changed)) {
-      TableLayout layout = kept.find(id);
-      if (layout != null && !layout.table().equals(changed.find(id))) {
+      TableLayout layout = find(kept, id);
+      if (layout == null || !layout.table().equals(changed.find(id))) {
         kept = kept.with(id, null);
       }
     }
@@ -74,7 +77,7 @@ public final class LayoutCache {
         changed, session, firstAfterMigration, new AtomicReference<>(IdMap.empty()), cached());
   }
 
-  private IdMap<TableLayout> cached() {
+  private IdMap<SoftReference<TableLayout>> cached() {
     return Objects.requireNonNull(layouts.get());
   }
 
@@ -99,7 +102,7 @@ public final class LayoutCache {
 
   public TableLayout layout(long id) {
     int table = (int) id;
-    TableLayout known = cached().find(table);
+    TableLayout known = find(cached(), table);
     if (known != null) {
       return known;
     }
@@ -107,11 +110,19 @@ public final class LayoutCache {
     if (snapshot().version() < firstAfterMigration.getAsLong()) {
       current = InvalidIndexes.invalidated(current);
     }
-    TableLayout old = inherited.find(table);
+    TableLayout old = find(inherited, table);
     TableLayout made = old != null && old.table().equals(current) ? old : build(current);
-    return layouts
-        .updateAndGet(all -> all.containsKey(table) ? all : all.with(table, made))
-        .getOrDefault(table, made);
+    return Objects.requireNonNullElse(
+        find(
+            layouts.updateAndGet(
+                all -> find(all, table) == null ? all.with(table, new SoftReference<>(made)) : all),
+            table),
+        made);
+  }
+
+  private static @Nullable TableLayout find(IdMap<SoftReference<TableLayout>> all, int table) {
+    SoftReference<TableLayout> reference = all.find(table);
+    return reference == null ? null : reference.get();
   }
 
   /// Builds an uncached layout for a descriptor that may differ from the catalog's.

@@ -272,7 +272,7 @@ public final class AnalyzeRunner {
     statistics.read();
     Map<Long, TableStatistics> gone = statistics.all();
     CatalogSnapshot catalog = catalogs.current();
-    gone.keySet().removeIf(table -> catalog.find(table.intValue()) != null);
+    gone.keySet().removeIf(table -> catalog.has(table.intValue()));
     if (gone.isEmpty()) {
       return;
     }

@@ -102,7 +102,7 @@ public final class BackgroundMaintenance {
 
   private IntPredicate existingIds() {
     CatalogSnapshot catalog = catalogs.current();
-    return id -> catalog.find(id) != null || !catalog.withPart(id).isEmpty();
+    return id -> catalog.has(id) || !catalog.withPart(id).isEmpty();
   }
 
   public void reconcileTablespaces() {

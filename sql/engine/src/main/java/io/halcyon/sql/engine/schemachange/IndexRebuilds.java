@@ -4,7 +4,6 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.InvalidIndexes;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -106,13 +105,11 @@ public final class IndexRebuilds {
 
   private static Set<Rebuild> due(CatalogSnapshot catalog) {
     Set<Rebuild> due = new LinkedHashSet<>();
-    for (Descriptor object : catalog.all()) {
-      if (object instanceof TableDescriptor table) {
+    for (TableDescriptor table : catalog.lookups().tablesWithInvalidIndexes()) {
         for (IndexDescriptor index : InvalidIndexes.rebuildable(table, catalog)) {
           String name =
               QuotedName.joined(List.of(catalog.schemaName(table.schema()), index.name()));
           due.add(new Rebuild(table.id(), "REINDEX INDEX " + name));
-        }
       }
     }
     return due;

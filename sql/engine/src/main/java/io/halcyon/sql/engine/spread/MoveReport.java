@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A table's move, as operators see it.
@@ -42,8 +41,7 @@ public record MoveReport(
         reports.add(report);
       }
     }
-    tablesOf(catalog)
-        .filter(table -> table.lastMove() != null)
+    catalog.lookups().movedTables().stream()
         .sorted(Comparator.comparingLong(table -> -lastMove(table).millis()))
         .limit(COMPLETE_MAX)
         .forEach(table ->
@@ -55,12 +53,6 @@ public record MoveReport(
                     lastMove(table),
                     "")));
     return reports;
-  }
-
-  static Stream<TableDescriptor> tablesOf(CatalogSnapshot catalog) {
-    return catalog.all().stream()
-        .filter(TableDescriptor.class::isInstance)
-        .map(TableDescriptor.class::cast);
   }
 
   private static TableMove lastMove(TableDescriptor table) {

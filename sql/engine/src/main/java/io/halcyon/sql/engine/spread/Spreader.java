@@ -1,5 +1,7 @@
 package io.halcyon.sql.engine.spread;
 
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.IdSet;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
@@ -30,7 +32,6 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,7 +71,8 @@ public final class Spreader implements AutoCloseable {
   // make.
   private final Set<Integer> due = new HashSet<>();
   private CatalogSnapshot known = new CatalogSnapshot(0, List.of());
-  private Map<Integer, List<TableDescriptor>> groups = Map.of();
+  // The ids of the tables of each group in `known`.
+  private final Map<Integer, IdSet> groups = new HashMap<>();
   private long checksInUse;
   private long accesses;
   private boolean mayHaveEntries;
@@ -176,11 +178,20 @@ public final class Spreader implements AutoCloseable {
     for (int id : known.changedIds(earlier)) {
       markDue(earlier, id);
       markDue(known, id);
+      setMember(earlier.find(id), false);
+      setMember(known.find(id), true);
     }
-    groups =
-        MoveReport.tablesOf(known)
-            .filter(table -> table.colocated() && !table.partitioned())
-            .collect(Collectors.groupingBy(TableDescriptor::colocationGroup));
+  }
+
+  private void setMember(@Nullable Descriptor object, boolean present) {
+    if (object instanceof TableDescriptor table && table.colocated() && !table.partitioned()) {
+      groups.compute(
+          table.colocationGroup(),
+          (_, old) -> {
+            IdSet ids = (old == null ? IdSet.EMPTY : old).with(List.of(table.id()), present);
+            return ids.isEmpty() ? null : ids;
+          });
+    }
   }
 
   private void markDue(CatalogSnapshot catalog, int id) {
@@ -190,7 +201,7 @@ public final class Spreader implements AutoCloseable {
   }
 
   private List<TableDescriptor> tablesOf(int group) {
-    return groups.getOrDefault(group, List.of());
+    return groups.getOrDefault(group, IdSet.EMPTY).stream().map(known::table).toList();
   }
 
   private boolean isBusy() {
@@ -233,7 +244,7 @@ public final class Spreader implements AutoCloseable {
   /// Puts first the database whose last move is oldest. Each keeps the order of its own decisions.
   private List<Decision> inFairOrder(List<Decision> decisions) {
     Map<Integer, Long> lastMoves = new HashMap<>();
-    MoveReport.tablesOf(known)
+    known.lookups().movedTables()
         .forEach(table -> {
           TableMove move = table.lastMove();
           if (move != null) {
