@@ -1,6 +1,7 @@
 package io.halcyon.bench;
 
 import io.halcyon.bench.compare.CompareCommand;
+import io.halcyon.bench.databases.DatabasesCommand;
 import io.halcyon.bench.drivers.DriversCommand;
 import io.halcyon.bench.everyday.EverydayCommand;
 import io.halcyon.bench.isolation.IsolationCommand;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Spec;
     subcommands = {
       CompareCommand.class,
       DriversCommand.class,
+      DatabasesCommand.class,
       KvCommand.class,
       TransferCommand.class,
       TpccCommand.class,
