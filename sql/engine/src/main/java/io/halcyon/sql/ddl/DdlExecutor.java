@@ -1,5 +1,7 @@
 package io.halcyon.sql.ddl;
 
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
+import io.halcyon.sql.catalog.store.CatalogSize;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.ast.ObjectKind;
@@ -128,7 +130,8 @@ public final class DdlExecutor {
         .requireUnaffected(before, editor.snapshot(), tag);
     editor.cascadeEffects().report();
     checkPrivilegesAndAssignOwners(statement, found);
-    transaction.temporary().defined(transaction.edit().requireWithinSizeLimit());
+    boolean superuser = PrivilegeChecker.of(found, editor.session()).isSuperuser();
+    transaction.temporary().defined(CatalogSize.OF_HEAP.require(statement, found, transaction.edit(), superuser));
     transaction.catalogChanged();
     List<DescriptorDiff> differences = DescriptorDiff.between(before, editor.snapshot());
     var _ = ReferenceRecorder.complete(editor.snapshot());

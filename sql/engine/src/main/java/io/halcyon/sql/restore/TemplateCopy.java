@@ -1,5 +1,6 @@
 package io.halcyon.sql.restore;
 
+import io.halcyon.sql.catalog.store.CatalogSize;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.auth.role.Owners;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -150,7 +151,7 @@ final class TemplateCopy {
           edit,
           Owners.withDatabase(template).stream().map(renumbering::id).collect(Collectors.toSet()),
           owner);
-      var _ = edit.requireWithinSizeLimit();
+      CatalogSize.OF_HEAP.require(current, edit.snapshot());
       oidRows.forEach(rows -> rows.rewrite(transaction, edit.snapshot(), renumbering));
       edit.write(transaction, clusterVersion, _ -> false);
       if (hasStatistics()) {

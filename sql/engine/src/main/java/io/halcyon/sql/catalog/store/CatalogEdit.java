@@ -26,8 +26,6 @@ import org.jspecify.annotations.Nullable;
 /// edits so far. Owned by the session's thread.
 public final class CatalogEdit {
   private final Savepoints<State> savepoints = new Savepoints<>();
-  // Created lazily, because few transactions need it.
-  private @Nullable CatalogSize size;
   private final ActingRoles roles;
   private CatalogSnapshot base;
   private State state;
@@ -94,16 +92,6 @@ public final class CatalogEdit {
   /// Returns whether any persistent object has changed.
   public boolean hasChanges() {
     return !state.shared().isEmpty();
-  }
-
-  /// Checks that the edited catalog is within the size limit of routers.
-  ///
-  /// @return the size in bytes of the definitions of the session's temporary tables, including the
-  ///   edits
-  /// @throws io.halcyon.sql.error.SqlError 54000
-  public long requireWithinSizeLimit() {
-    size = size == null ? new CatalogSize(base) : size;
-    return size.require(base, snapshot());
   }
 
   /// Adds an object, or replaces the object with the same id.

@@ -33,9 +33,8 @@ public record CatalogSize(long capacity) {
   /// The growth that needs no second check: that of a setting, or of a drop's side effects.
   private static final int SMALL_BYTES = 4096;
 
-  CatalogSize(CatalogSnapshot base) {
-    this(OF_HEAP.capacity);
-  }
+  /// A new role or database must leave this part free.
+  private static final int NEW_HOLDER_DIVISOR = 32;
 
   /// Checks what one statement has added to a transaction's catalog.
   ///
@@ -56,9 +55,8 @@ public record CatalogSize(long capacity) {
   /// Checks that each holder that has grown is within its share.
   ///
   /// @throws SqlError 54000
-  public long require(CatalogSnapshot before, CatalogSnapshot now) {
+  public void require(CatalogSnapshot before, CatalogSnapshot now) {
     now.usage().grownSince(before.usage()).forEach(holder -> requireShare(holder, before, now));
-    return now.temporary().stream().mapToLong(each -> now.bytesOf(each.id())).sum();
   }
 
   /// Checks new definitions again on the newest catalog, which concurrent transactions have grown
@@ -134,7 +132,7 @@ public record CatalogSize(long capacity) {
     CatalogUsage usage = now.usage();
     long held = usage.bytesOf(holder);
     // Anyone who may create holders could otherwise empty the reserve with small ones.
-    long claimed = before.whole().has(holder) ? held : held + reserve() / 2;
+    long claimed = before.whole().has(holder) ? held : held + capacity / NEW_HOLDER_DIVISOR;
     if (FairShare.admits(capacity, capacity - usage.totalBytes(), claimed, claimed, false)) {
       return;
     }
@@ -146,14 +144,10 @@ public record CatalogSize(long capacity) {
       detail += " The most, %d, is held by %s.".formatted(usage.bytesOf(largest), nameOf(largest, now));
     }
     throw tooLarge()
-        .withDetail(detail + " The last tenth is kept for databases that hold little.")
+        .withDetail(detail + " " + FairShare.RESERVE_NOTE)
         .withHint(
             "Drop unused objects, or increase the heap of all routers: the catalog may use "
                 + "one sixth of it.");
-  }
-
-  private long reserve() {
-    return capacity - FairShare.ofLoneTenant(capacity);
   }
 
   private static SqlError tooLarge() {

@@ -1,5 +1,8 @@
 package io.halcyon.sql.catalog.store;
 
+import java.util.concurrent.Semaphore;
+import java.util.Objects;
+import java.lang.ref.SoftReference;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.catalog.TableStatistics;
@@ -21,7 +24,8 @@ import org.slf4j.LoggerFactory;
 /// refresh, so another process's `ANALYZE` becomes visible here after a delay. Thread-safe.
 ///
 /// The values of a pinned table are read separately on the table's first lookup, so an unavailable
-/// placement group delays no other table's statistics.
+/// placement group delays no other table's statistics. So are the columns of tables that exceed
+/// {@link #PRELOADED_BYTES_MAX}, or that the collector has discarded for lack of heap.
 public final class StatisticsCache implements KnownStatistics {
   private static final Logger log = LoggerFactory.getLogger(StatisticsCache.class);
   private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(60);
@@ -32,7 +36,13 @@ public final class StatisticsCache implements KnownStatistics {
   /// A full read takes about one request for this many tables.
   private static final int TABLES_PER_PAGE = 50;
 
+  /// How many stored bytes a full read keeps. They take about three times as much heap.
+  private static final long PRELOADED_BYTES_MAX = Runtime.getRuntime().maxMemory() / 64;
+
+  private static final int BACKGROUND_READS_MAX = 64;
+
   private final Storage storage;
+  private final Semaphore backgroundReads = new Semaphore(BACKGROUND_READS_MAX);
   private final PhysicalClock clock;
   private final StorageMeter meter;
   private final AtomicBoolean reading = new AtomicBoolean();
@@ -44,19 +54,46 @@ public final class StatisticsCache implements KnownStatistics {
   private volatile long readAgainNanos;
 
   private static final class Entry {
-    private final StatisticsStore.Loaded loaded;
+    private final long table;
+    private final TableStatistics rowCount;
+    private final boolean pinned;
     private final AtomicBoolean valuesDue;
     private final long changedAt;
-    private volatile TableStatistics current;
+    private volatile @Nullable SoftReference<TableStatistics> current;
 
-    /// @param previous supplies the statistics until the values of a pinned table have been read
+    /// @param previous supplies the statistics until the missing values have been read
     /// @param changedAt the version at which a change was noticed; 0 to keep that of `previous`
-    Entry(StatisticsStore.Loaded loaded, @Nullable Entry previous, long changedAt) {
+    Entry(long table, StatisticsStore.Loaded loaded, @Nullable Entry previous, long changedAt) {
+      this.table = table;
       this.changedAt = changedAt == 0 && previous != null ? previous.changedAt : changedAt;
-      this.loaded = loaded;
-      this.valuesDue = new AtomicBoolean(loaded.valuesAt() != 0);
-      this.current =
-          loaded.valuesAt() == 0 || previous == null ? loaded.statistics() : previous.current;
+      this.rowCount = new TableStatistics(loaded.statistics().rows(), Map.of());
+      this.pinned = loaded.valuesAt() != 0;
+      boolean complete = loaded.withColumns() && !pinned;
+      this.valuesDue = new AtomicBoolean(!complete);
+      if (!complete && previous != null) {
+        this.current = previous.current;
+      } else if (loaded.withColumns()) {
+        keep(loaded.statistics());
+      }
+    }
+
+    void keep(TableStatistics statistics) {
+      current = new SoftReference<>(statistics);
+    }
+
+    /// Returns null if the columns are not in memory.
+    @Nullable TableStatistics withColumns() {
+      SoftReference<TableStatistics> reference = current;
+      TableStatistics known = reference == null ? null : reference.get();
+      if (known == null && reference != null) {
+        current = null;
+        valuesDue.set(true);
+      }
+      return known;
+    }
+
+    TableStatistics known() {
+      return Objects.requireNonNullElse(withColumns(), rowCount);
     }
   }
 
@@ -82,25 +119,49 @@ public final class StatisticsCache implements KnownStatistics {
     if (entry == null) {
       return null;
     }
-    if (entry.valuesDue.get() && entry.valuesDue.getAndSet(false)) {
-      Thread.ofVirtual().name("halcyon-sql-statistics").start(() -> readValues(entry));
+    TableStatistics known = entry.known();
+    if (entry.valuesDue.get() && backgroundReads.tryAcquire()) {
+      Thread.ofVirtual()
+          .name("halcyon-sql-statistics")
+          .start(() -> {
+            try {
+              if (entry.valuesDue.getAndSet(false)) {
+                readValues(entry);
+              }
+            } finally {
+              backgroundReads.release();
+            }
+          });
     }
-    return entry.current;
+    return known;
+  }
+
+  /// Returns whether a table had statistics at the last read.
+  public boolean has(long table) {
+    return cached.containsKey(table);
   }
 
   /// Like {@link #of}, but blocks for the first read, so that null never stands for statistics that
-  /// were stored before this process started.
+  /// were stored before this process started. It also blocks for columns that are not in memory.
   public @Nullable TableStatistics awaitOf(long table) {
     if (!filled) {
       read();
     }
+    Entry entry = cached.get(table);
+    if (entry != null && entry.withColumns() == null) {
+      StatisticsStore.Loaded read = storage.<StatisticsStore.@Nullable Loaded>readSnapshot(now -> StatisticsStore.load(now, table));
+      if (read != null) {
+        entry.keep(read.statistics());
+        entry.valuesDue.set(entry.pinned);
+      }
+    }
     return of(table);
   }
 
-  /// Reads the values of a table now, if it is pinned.
+  /// Reads the values of a table now, if they were not read with its counts.
   public void readValues(long table) {
     Entry entry = cached.get(table);
-    if (entry != null && entry.loaded.valuesAt() != 0) {
+    if (entry != null && (entry.pinned || entry.valuesDue.get())) {
       entry.valuesDue.set(false);
       readValues(entry);
     }
@@ -108,9 +169,16 @@ public final class StatisticsCache implements KnownStatistics {
 
   private void readValues(Entry entry) {
     try {
-      entry.current = storage.readSnapshot(now -> StatisticsStore.loadPinned(now, entry.loaded));
+      entry.keep(
+          storage.readSnapshot(now -> {
+            StatisticsStore.Loaded read = StatisticsStore.load(now, entry.table);
+            if (read == null) {
+              return entry.rowCount;
+            }
+            return read.valuesAt() == 0 ? read.statistics() : StatisticsStore.loadPinned(now, read);
+          }));
     } catch (HalcyonException | SqlError e) {
-      log.atDebug().addKeyValue("problem", e.getMessage()).log("no statistics of a pinned table");
+      log.atDebug().addKeyValue("problem", e.getMessage()).log("no statistics of a table");
       failed.add(entry);
     }
   }
@@ -145,11 +213,12 @@ public final class StatisticsCache implements KnownStatistics {
         version == 0 ? null : StatisticsStore.LOG.between(transaction, version, now);
     if (changed == null || changed.size() > 1 + cached.size() / TABLES_PER_PAGE) {
       Map<Long, Entry> all = new ConcurrentHashMap<>();
-      StatisticsStore.load(transaction)
+      StatisticsStore.loadAll(transaction, PRELOADED_BYTES_MAX)
           .forEach((table, read) ->
               all.put(
                   table,
                   new Entry(
+                      table,
                       read,
                       cached.get(table),
                       changed != null && changed.contains(table) ? now : 0)));
@@ -158,7 +227,7 @@ public final class StatisticsCache implements KnownStatistics {
       for (long table : changed) {
         StatisticsStore.Loaded read = StatisticsStore.load(transaction, table);
         cached.compute(
-            table, (_, previous) -> read == null ? null : new Entry(read, previous, now));
+            table, (_, previous) -> read == null ? null : new Entry(table, read, previous, now));
       }
     }
     return now;
@@ -175,10 +244,10 @@ public final class StatisticsCache implements KnownStatistics {
     return entry != null && entry.changedAt > version;
   }
 
-  /// Returns all cached statistics, by table id.
+  /// Returns the row counts of all analyzed tables, by table id.
   public Map<Long, TableStatistics> all() {
     Map<Long, TableStatistics> all = new HashMap<>();
-    cached.forEach((table, entry) -> all.put(table, entry.current));
+    cached.forEach((table, entry) -> all.put(table, entry.rowCount));
     return all;
   }
 }

@@ -1,5 +1,8 @@
 package io.halcyon.sql.catalog.store;
 
+import io.halcyon.core.key.KeyType.Scalar;
+import io.halcyon.core.key.KeyDecoder;
+import io.halcyon.sql.storage.ReadsAndWrites;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -82,21 +85,47 @@ public final class StatisticsStore {
   /// The part of a table's statistics that is on the catalog's shard.
   ///
   /// @param valuesAt see {@link #loadPinned}; 0 if the statistics are complete
-  record Loaded(TableStatistics statistics, int valuesAt) {}
+  /// @param withColumns false if only the row count was kept
+  record Loaded(TableStatistics statistics, int valuesAt, boolean withColumns) {}
 
   /// Returns the statistics of all tables, including dropped tables.
-  static Map<Long, Loaded> load(StorageReads transaction) {
-    return load(transaction, CatalogIndex.STATISTICS.key().toBytes());
+  ///
+  /// @param bytesMax once it has read this much, further tables get only their row counts
+  static Map<Long, Loaded> loadAll(StorageReads transaction, long bytesMax) {
+    // The stored bytes so far, and the last table whose columns are kept.
+    long[] read = {0, 0};
+    Map<Long, Loaded> all =
+        parseAll(each ->
+            PrefixScan.forEach(
+                transaction,
+                CatalogIndex.STATISTICS.key().toBytes(),
+                (key, value) -> {
+                  KeyDecoder parts = new KeyDecoder(key);
+                  var _ = parts.tablePrefix(CatalogIndex.STATISTICS.number());
+                  int table = nextInt(parts);
+                  read[1] = read[0] < bytesMax ? table : read[1];
+                  read[0] += value.length;
+                  if (table == read[1] || nextInt(parts) == OF_TABLE) {
+                    each.accept(value);
+                  }
+                }));
+    all.replaceAll(
+        (table, loaded) -> new Loaded(loaded.statistics(), loaded.valuesAt(), table <= read[1]));
+    return all;
+  }
+
+  private static int nextInt(KeyDecoder key) {
+    return (Integer) Objects.requireNonNull(key.next(Scalar.INT4, KeyOrder.ASC_NULLS_LAST));
+  }
+
+  private static byte[] prefix(long table) {
+    return CatalogIndex.STATISTICS.key().appendInt4((int) table, KeyOrder.ASC_NULLS_LAST).toBytes();
   }
 
   /// Returns the statistics of one table; null if it has none.
   static @Nullable Loaded load(StorageReads transaction, long table) {
-    return load(
-            transaction,
-            CatalogIndex.STATISTICS
-                .key()
-                .appendInt4((int) table, KeyOrder.ASC_NULLS_LAST)
-                .toBytes())
+    return parseAll(
+            each -> PrefixScan.forEach(transaction, prefix(table), (_, value) -> each.accept(value)))
         .get(table);
   }
 
@@ -165,11 +194,6 @@ public final class StatisticsStore {
     transaction.put(versionKey(), ByteBuffer.allocate(Long.BYTES).putLong(last + 1).array());
   }
 
-  private static Map<Long, Loaded> load(StorageReads transaction, byte[] prefix) {
-    return parseAll(
-        each -> PrefixScan.forEach(transaction, prefix, (_, value) -> each.accept(value)));
-  }
-
   /// @param values passes each stored value to a consumer
   private static Map<Long, Loaded> parseAll(Consumer<Consumer<byte[]>> values) {
     Map<Long, StatisticsRow> tables = new HashMap<>();
@@ -190,7 +214,8 @@ public final class StatisticsStore {
             id,
             new Loaded(
                 new TableStatistics(table.rows(), columns.getOrDefault(id, Map.of())),
-                table.valuesAt())));
+                table.valuesAt(),
+ true)));
     return all;
   }
 
@@ -289,9 +314,10 @@ public final class StatisticsStore {
 
   /// Removes the statistics of a dropped table. The values of a pinned table are deleted with its
   /// rows.
-  public static void remove(StorageWrites transaction, long table, TableStatistics statistics) {
-    transaction.delete(key((int) table, OF_TABLE));
-    statistics.columns().keySet().forEach(id -> transaction.delete(key((int) table, id)));
+  public static void remove(ReadsAndWrites transaction, long table) {
+    List<byte[]> keys = new ArrayList<>();
+    PrefixScan.forEach(transaction, prefix(table), (key, _) -> keys.add(key));
+    keys.forEach(transaction::delete);
   }
 
   /// Statistics support only built-in types, so an enum is stored as its labels' sort positions.

@@ -38,7 +38,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Gatherers;
@@ -281,7 +280,7 @@ public final class AnalyzeRunner {
       storage.update(transaction -> {
         StatisticsStore.logChange(transaction, tables);
         tables.forEach(table ->
-            StatisticsStore.remove(transaction, table, Objects.requireNonNull(gone.get(table))));
+            StatisticsStore.remove(transaction, table));
       });
     }
     statistics.read();

@@ -6,7 +6,6 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.catalog.Tablespaces;
 import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.sql.catalog.store.ErasureFloor;
@@ -288,8 +287,7 @@ public final class SqlErasure {
   /// `ANALYZE` leaves the statistics of dropped columns and tables, so those are removed after it.
   private void replaceStatistics(int id) {
     analyzer.run(id);
-    TableStatistics stored = statistics.all().get((long) id);
-    if (stored == null) {
+    if (!statistics.has(id)) {
       return;
     }
     CatalogSnapshot catalog = catalogs.current();
@@ -303,7 +301,7 @@ public final class SqlErasure {
       if (table instanceof TableDescriptor existing) {
         StatisticsStore.removeOfDroppedColumns(transaction, existing);
       } else {
-        StatisticsStore.remove(transaction, id, stored);
+        StatisticsStore.remove(transaction, id);
       }
     });
   }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.transaction;
 
+import io.halcyon.sql.catalog.store.CatalogSize;
 import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.StatisticsStore;
@@ -67,6 +68,7 @@ record CatalogCommit(
     if (CatalogStore.version(storage) != catalog.committed().version()) {
       throw SchemaConflicts.changedMeanwhile();
     }
+    CatalogSize.OF_HEAP.requireAtCommit(catalog.committed(), catalog.snapshot());
     catalog
         .edit()
         .write(
