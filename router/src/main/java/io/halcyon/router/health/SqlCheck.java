@@ -11,7 +11,9 @@ public enum SqlCheck {
   LOCKS,
   INDEXES,
   REPLICATION,
-  JOBS;
+  JOBS,
+  USAGE,
+  LIMITS;
 
   /// Runs queries with a superuser's privileges.
   @FunctionalInterface
@@ -22,6 +24,14 @@ public enum SqlCheck {
     List<Map<String, String>> run(String sql);
   }
 
+  /// Returns whether routers of the previous release lack the views that it reads.
+  boolean needsFinalization() {
+    return switch (this) {
+      case LOCKS, INDEXES, REPLICATION -> false;
+      case JOBS, USAGE, LIMITS -> true;
+    };
+  }
+
   /// Blocks. A failure becomes a finding, so that it does not hide the others.
   public List<Finding> run(Queries queries, Audience audience) {
     try {
@@ -30,6 +40,8 @@ public enum SqlCheck {
         case INDEXES -> IndexFindings.of(queries, audience);
         case REPLICATION -> ReplicationFindings.of(ReplicationStatus.read(queries), audience);
         case JOBS -> JobFindings.of(JobStatus.read(queries), audience);
+        case USAGE -> NoisyTenants.of(queries, audience);
+        case LIMITS -> LimitFindings.of(queries, audience);
       };
     } catch (HalcyonException e) {
       return notChecked(audience == Audience.PUBLIC ? "the query failed" : e.failure().message());
@@ -45,7 +57,7 @@ public enum SqlCheck {
             "not checked: " + why,
             switch (this) {
               case LOCKS -> "see halcyon admin txn list --blocked";
-              case INDEXES, REPLICATION, JOBS -> "run halcyon doctor again later";
+              case INDEXES, REPLICATION, JOBS, USAGE, LIMITS -> "run halcyon doctor again later";
             }));
   }
 }

@@ -1,11 +1,13 @@
 package io.halcyon.bench;
 
 import io.halcyon.bench.compare.CompareCommand;
+import io.halcyon.bench.databases.DatabasesCommand;
 import io.halcyon.bench.drivers.DriversCommand;
 import io.halcyon.bench.everyday.EverydayCommand;
 import io.halcyon.bench.isolation.IsolationCommand;
 import io.halcyon.bench.scaleout.ScaleOutCommand;
 import io.halcyon.bench.summary.SummarizeCommand;
+import io.halcyon.bench.tenants.TenantsCommand;
 import io.halcyon.bench.tpcc.TpccCommand;
 import io.halcyon.bench.tpch.TpchCommand;
 import io.halcyon.bench.vector.VectorCommand;
@@ -26,6 +28,7 @@ import picocli.CommandLine.Spec;
     subcommands = {
       CompareCommand.class,
       DriversCommand.class,
+      DatabasesCommand.class,
       KvCommand.class,
       TransferCommand.class,
       TpccCommand.class,
@@ -33,6 +36,7 @@ import picocli.CommandLine.Spec;
       EverydayCommand.class,
       VectorCommand.class,
       IsolationCommand.class,
+      TenantsCommand.class,
       ScaleOutCommand.class,
       RawCommand.class,
       TlsCommand.class,

@@ -10,6 +10,8 @@ import io.halcyon.router.txn.Strand;
 import io.halcyon.router.txn.TxnFailures;
 import io.halcyon.router.txn.shard.TxnShardClient;
 import io.halcyon.sql.auth.privilege.KeyAccess;
+import io.halcyon.sql.monitor.TenantUsage;
+import io.halcyon.sql.statement.CurrentTenant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -45,6 +47,7 @@ public final class TransactionSession {
   private final Strand strand = new Strand();
   private final Deque<Received> queue = new ArrayDeque<>();
   private @Nullable Received current;
+  private long currentSinceNanos;
   private @Nullable KvSessionTransaction transaction;
   // The attempt's first failure of a request that the client may have pipelined without awaiting
   // it.
@@ -138,6 +141,7 @@ public final class TransactionSession {
         break;
       }
       current = next;
+      currentSinceNanos = shards.nowNanos();
       serve(next);
     }
     processing = false;
@@ -239,7 +243,7 @@ public final class TransactionSession {
 
   private void beginRouted(TxnRequest request) {
     TxnResponse.Builder response;
-    try {
+    try (var _ = CurrentTenant.enter(guard.tenant())) {
       KvSessionTransaction begun = sessions.begin(strand, request.getBegin(), client, guard.role());
       transaction = begun;
       response = begun.begun();
@@ -256,6 +260,7 @@ public final class TransactionSession {
     }
     current = null;
     noteFailure(answered.request, response);
+    charge(answered.request, response);
     if (transaction != null && response.getFailed().getGoesOn()) {
       response.getFailedBuilder().setAnchor(transaction.anchor());
     }
@@ -269,6 +274,16 @@ public final class TransactionSession {
       sink.requestNext();
     }
     processQueue();
+  }
+
+  private void charge(TxnRequest request, TxnResponse.Builder response) {
+    TenantUsage usage = guard.usage();
+    boolean succeeded =
+        !(response.hasFailed() || response.hasAmbiguous() || response.hasMustRestart());
+    usage.called(shards.nowNanos() - currentSinceNanos, succeeded);
+    if (succeeded) {
+      KeyCounts.charge(usage, request, response);
+    }
   }
 
   private void release(Received received) {

@@ -1,5 +1,7 @@
 package io.halcyon.sql.ddl;
 
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
+import io.halcyon.sql.catalog.store.CatalogSize;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.ast.ObjectKind;
@@ -10,6 +12,7 @@ import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.SubscriptionStatement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.auth.check.DdlPrivilegeChecker;
+import io.halcyon.sql.auth.check.LimitGuard;
 import io.halcyon.sql.auth.role.RoleChanges;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CompositeDescriptor;
@@ -128,7 +131,9 @@ public final class DdlExecutor {
         .requireUnaffected(before, editor.snapshot(), tag);
     editor.cascadeEffects().report();
     checkPrivilegesAndAssignOwners(statement, found);
-    transaction.temporary().defined(transaction.edit().requireWithinSizeLimit());
+    LimitGuard.check(found, transaction.edit(), editor.session(), editor.storage());
+    boolean superuser = PrivilegeChecker.of(found, editor.session()).isSuperuser();
+    transaction.temporary().defined(CatalogSize.OF_HEAP.require(statement, found, transaction.edit(), superuser));
     transaction.catalogChanged();
     List<DescriptorDiff> differences = DescriptorDiff.between(before, editor.snapshot());
     var _ = ReferenceRecorder.complete(editor.snapshot());

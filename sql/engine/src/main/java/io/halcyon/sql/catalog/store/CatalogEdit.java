@@ -26,8 +26,6 @@ import org.jspecify.annotations.Nullable;
 /// edits so far. Owned by the session's thread.
 public final class CatalogEdit {
   private final Savepoints<State> savepoints = new Savepoints<>();
-  // Created lazily, because few transactions need it.
-  private @Nullable CatalogSize size;
   private final ActingRoles roles;
   private CatalogSnapshot base;
   private State state;
@@ -94,16 +92,6 @@ public final class CatalogEdit {
   /// Returns whether any persistent object has changed.
   public boolean hasChanges() {
     return !state.shared().isEmpty();
-  }
-
-  /// Checks that the edited catalog is within the size limit of routers.
-  ///
-  /// @return the size in bytes of the definitions of the session's temporary tables, including the
-  ///   edits
-  /// @throws io.halcyon.sql.error.SqlError 54000
-  public long requireWithinSizeLimit() {
-    size = size == null ? new CatalogSize(base) : size;
-    return size.require(base, snapshot());
   }
 
   /// Adds an object, or replaces the object with the same id.
@@ -245,6 +233,19 @@ public final class CatalogEdit {
   /// Returns what the edits affect; see {@link AffectedTables#between}.
   public AffectedTables affected() {
     return AffectedTables.between(stored(base), stored(snapshot()));
+  }
+
+  /// Returns the classes of databases that the commit of the edits must fence.
+  ///
+  /// @param affected the result of {@link #affected}, whose tables get new versions
+  public DatabaseClasses classes(AffectedTables affected) {
+    CatalogSnapshot before = stored(base);
+    CatalogSnapshot after = stored(snapshot());
+    DatabaseClasses classes = DatabaseClasses.changedBetween(before, after);
+    for (int table : affected.tables()) {
+      classes = classes.union(DatabaseClasses.ofObject(table, before, after));
+    }
+    return classes;
   }
 
   /// Writes the edits.

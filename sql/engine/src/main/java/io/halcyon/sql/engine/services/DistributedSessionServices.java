@@ -1,9 +1,12 @@
 package io.halcyon.sql.engine.services;
 
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.auth.audit.SessionAudit;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Limit;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.Limit;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.ScheduleReport;
 import io.halcyon.sql.catalog.store.StatisticsCache;
@@ -44,6 +47,7 @@ import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.pgcatalog.deparse.DeparsedNames;
 import io.halcyon.sql.settings.FixedSettings;
+import io.halcyon.sql.statement.CpuYield;
 import io.halcyon.sql.storage.Storage;
 import java.util.List;
 import java.util.Objects;
@@ -57,6 +61,7 @@ import org.jspecify.annotations.Nullable;
 /// thread.
 public final class DistributedSessionServices implements SessionServices, WaitingSession {
   private final AttachedStatement statement;
+  private final SessionAudit audit = new SessionAudit();
   private final PhysicalClock physicalClock;
   private final BooleanSupplier cancelled;
   private final Supplier<MemoryBudget> budgets;
@@ -99,7 +104,13 @@ public final class DistributedSessionServices implements SessionServices, Waitin
     this.statement = new AttachedStatement(cancelled);
     this.physicalClock = physicalClock;
     this.cancelled = cancelled;
-    this.budgets = () -> memory.statement(cancelled);
+    this.budgets =
+        memory.session(
+            CpuYield.yielding(cancelled),
+            () ->
+                Limit.TEMPORARY_BYTES.parse(
+                    Objects.requireNonNullElse(
+                        statement.session().settings().find("temp_file_limit"), "-1")));
     this.sandboxes = sandboxes;
     this.sequenceState =
         new SessionSequences(
@@ -183,6 +194,11 @@ public final class DistributedSessionServices implements SessionServices, Waitin
   /// Releases the ended transaction, but keeps its catalog for the rows that are yet to be sent.
   public void onTransactionEnd() {
     statement.onTransactionEnd();
+  }
+
+  @Override
+  public SessionAudit audit() {
+    return audit;
   }
 
   public void requireNotCancelled() {

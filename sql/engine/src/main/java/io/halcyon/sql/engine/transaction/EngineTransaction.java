@@ -10,6 +10,7 @@ import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.catalog.store.ObjectIds;
+import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.catalog.store.TablespaceRules;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
@@ -180,6 +181,7 @@ public final class EngineTransaction implements DdlTransaction {
     tableModifier().changes().savepoint(name);
     temporary.rows().savepoint(name);
     storage.savepoint(name);
+    storages.charge().savepoint(name);
     edit().savepoint(name);
     tableLocks.savepoint(name);
     ddlLocks().serializer().savepoint(name);
@@ -189,6 +191,7 @@ public final class EngineTransaction implements DdlTransaction {
   public void rollbackTo(String name) {
     edit().requireSavepoint(name);
     storage.rollbackTo(name);
+    storages.charge().rollbackTo(name);
     temporary.rows().rollbackTo(name);
     edit().rollbackTo(name);
     tableModifier().changes().rollbackTo(name);
@@ -206,6 +209,7 @@ public final class EngineTransaction implements DdlTransaction {
   public void release(String name) {
     edit().requireSavepoint(name);
     storage.release(name);
+    storages.charge().release(name);
     temporary.rows().release(name);
     edit().release(name);
     tableModifier().changes().release(name);
@@ -348,7 +352,7 @@ public final class EngineTransaction implements DdlTransaction {
   ///
   /// @param notAfter the highest allowed commit timestamp
   public long commit(long notAfter) {
-    long at = commitStored(notAfter);
+    long at = storages.commitWithinLimits(() -> commitStored(notAfter));
     temporary.rows().commit();
     return at;
   }
@@ -382,6 +386,7 @@ public final class EngineTransaction implements DdlTransaction {
   /// Ends the transaction, rolling it back unless it has committed.
   public void end() {
     ended = true;
+    storages.close();
     if (shadowStorage != null) {
       shadowStorage.close();
     }
@@ -424,6 +429,10 @@ public final class EngineTransaction implements DdlTransaction {
     return hasSnapshotPerStatement()
         ? null
         : new ObservedState(storage, storage.readTimestamp(), schema.lockRequests());
+  }
+
+  StatisticsCache statistics() {
+    return resources.statistics();
   }
 
   public long bytesMax() {
@@ -469,10 +478,11 @@ public final class EngineTransaction implements DdlTransaction {
     return storage.readTimestamp();
   }
 
-  /// Returns the catalog, verified to be current, for callers that read nothing else.
+  /// Returns the catalog, verified to be current, for callers that read nothing else. Unlike {@link
+  /// #snapshot}, it is recent for other databases too.
   public CatalogSnapshot confirmedSnapshot() {
     catalogCheck.verifyIfUnconfirmed();
-    return snapshot();
+    return catalog.recentSnapshot();
   }
 
   /// Within DDL, runs reads that are validated only if the isolation level requires it.

@@ -1,7 +1,6 @@
 package io.halcyon.sql.engine.transaction;
 
 import io.halcyon.core.failure.SqlState;
-import io.halcyon.core.memory.MemoryReservation;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.bound.TableAccess.RowLock;
@@ -9,6 +8,7 @@ import io.halcyon.sql.catalog.store.StorageIdAllocator.UnreferencedStorage;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.ProcessMemory;
+import io.halcyon.sql.memory.SessionReservation;
 import io.halcyon.sql.storage.LocalRows;
 import io.halcyon.sql.storage.PrefixScan;
 import io.halcyon.sql.storage.Savepoints;
@@ -33,7 +33,7 @@ final class TemporaryRows implements TableStorage, LocalRows {
   private final List<UndoRecord> undo = new ArrayList<>();
   private final Savepoints<Integer> savepoints = new Savepoints<>();
   private final ProcessMemory memory;
-  private final MemoryReservation reservation;
+  private final SessionReservation reservation;
   // The part of the reservation that table definitions use, and the part of that for committed
   // definitions.
   private long definitions;
@@ -45,7 +45,7 @@ final class TemporaryRows implements TableStorage, LocalRows {
   /// All tables and one transaction's undo log together may use as much memory as a statement.
   TemporaryRows(ProcessMemory memory) {
     this.memory = memory;
-    this.reservation = memory.newTemporaryReservation();
+    this.reservation = memory.newSessionReservation(SessionReservation.Use.TEMPORARY_TABLES);
   }
 
   @Override
@@ -176,7 +176,7 @@ final class TemporaryRows implements TableStorage, LocalRows {
   }
 
   private void change(long count) {
-    memory.resizeTemporary(reservation, reservation.bytes() + count);
+    reservation.resize(reservation.bytes() + count);
   }
 
   private byte @Nullable [] set(byte[] key, byte @Nullable [] value) {
@@ -225,6 +225,6 @@ final class TemporaryRows implements TableStorage, LocalRows {
     committedDefinitions = 0;
     rollback();
     rows.clear();
-    reservation.releaseAll();
+    reservation.resize(0);
   }
 }
