@@ -20,6 +20,7 @@ import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.sql.context.Client.ClientGone;
 import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.statement.CurrentTenant;
 import io.halcyon.sql.storage.StorageReads.ScanPage;
 import io.halcyon.sql.storage.StorageReads.ScanRequest;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -86,7 +87,7 @@ final class Feed {
     this.owner = owner;
     this.request = request;
     this.sink = sink;
-    this.reservation = owner.watches().pool().newReservation();
+    this.reservation = owner.watches().pool().newReservation(CurrentTenant.get());
     this.privileges = privileges;
     this.eventBuilder = new ChangefeedEventBuilder(request.getBefore(), owner.storage());
     this.openedAt = owner.engine().now();
