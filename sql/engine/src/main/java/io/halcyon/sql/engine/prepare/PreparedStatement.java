@@ -460,7 +460,10 @@ public record PreparedStatement(
         && !catalog.routines().isEmpty()
         && has(
             WRITES_SCHEDULES,
-            () -> CronObjects.of(catalog) instanceof CronObjects cron && targets(cron.idOf("job")));
+            () -> {
+              CronObjects cron = CronObjects.of(catalog);
+              return cron != null && targets(cron.idOf("job"));
+            });
   }
 
   public boolean isDdl() {
