@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl;
 
+import io.halcyon.sql.auth.check.AuditGuard;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.store.CatalogSize;
 import io.halcyon.sql.ast.DataStatement;
@@ -131,6 +132,7 @@ public final class DdlExecutor {
         .requireUnaffected(before, editor.snapshot(), tag);
     editor.cascadeEffects().report();
     checkPrivilegesAndAssignOwners(statement, found);
+    AuditGuard.check(found, editor.snapshot(), editor.session(), editor.storage());
     LimitGuard.check(found, transaction.edit(), editor.session(), editor.storage());
     boolean superuser = PrivilegeChecker.of(found, editor.session()).isSuperuser();
     transaction.temporary().defined(CatalogSize.OF_HEAP.require(statement, found, transaction.edit(), superuser));

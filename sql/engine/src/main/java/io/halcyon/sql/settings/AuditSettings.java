@@ -1,13 +1,16 @@
 package io.halcyon.sql.settings;
 
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// What a session audits on request, as pgAudit's settings say (docs/reference/audit-records.md).
@@ -23,6 +26,11 @@ public record AuditSettings(
   public static final AuditSettings OFF = new AuditSettings(Set.of(), "", true, false, true);
 
   private static final String PREFIX = "pgaudit.";
+
+  /// Replaces the prefix in the catalog. Releases up to 0.4.0 let any role store any name that has
+  /// a dot, so only a name without one is known to come from a superuser.
+  private static final String STORED_PREFIX = "pgaudit:";
+
   private static final String CATALOG = "pgaudit.log_catalog";
   private static final String RELATION = "pgaudit.log_relation";
   private static final String STATEMENT = "pgaudit.log_statement";
@@ -72,13 +80,37 @@ public record AuditSettings(
             values.apply(STATEMENT).equals("on"));
   }
 
-  public boolean isOn() {
-    return !classes.isEmpty() || !role.isEmpty();
-  }
-
   /// Returns whether a name is reserved for these settings. Only a superuser may change them.
   public static boolean isName(String name) {
     return name.regionMatches(true, 0, PREFIX, 0, PREFIX.length());
+  }
+
+  /// Returns the settings of a role, database or function as users see them. The `pgaudit` settings
+  /// that an earlier release has stored are left out.
+  public static Map<String, String> fromStored(Map<String, String> stored) {
+    if (!Lists.any(stored.keySet(), name -> isName(name) || isStoredName(name))) {
+      return stored;
+    }
+    Map<String, String> settings = new HashMap<>(stored);
+    settings.keySet().removeIf(AuditSettings::isName);
+    return renamed(settings, AuditSettings::isStoredName, PREFIX);
+  }
+
+  /// The inverse of {@link #fromStored}.
+  static Map<String, String> toStored(Map<String, String> settings) {
+    return renamed(settings, AuditSettings::isName, STORED_PREFIX);
+  }
+
+  private static boolean isStoredName(String name) {
+    return name.startsWith(STORED_PREFIX) && name.indexOf('.') < 0;
+  }
+
+  private static Map<String, String> renamed(
+      Map<String, String> settings, Predicate<String> chosen, String prefix) {
+    Map<String, String> all = new HashMap<>();
+    settings.forEach((name, value) ->
+        all.put(chosen.test(name) ? prefix + name.substring(prefix.length()) : name, value));
+    return Map.copyOf(all);
   }
 
   /// Validates a value and returns its canonical form.

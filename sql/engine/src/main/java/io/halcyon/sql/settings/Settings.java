@@ -91,10 +91,8 @@ public final class Settings {
       if (name.equalsIgnoreCase(SetRole.AUTHORIZATION) && !value.equals(user)) {
         throw SqlError.unsupported("session_authorization as a connection parameter");
       }
-      if (StoredSettings.isUsable(name)) {
-        set(name, StoredSettings.usable(name, value));
-        initial.put(name, get(name));
-      }
+      set(name, StoredSettings.usable(name, value));
+      initial.put(name, get(name));
     });
     connectionSettings = assigned;
     assigned = Set.of();
@@ -406,10 +404,8 @@ public final class Settings {
     outerLocal.putAll(beforeLocal);
     try {
       own.forEach((name, value) -> {
-        if (StoredSettings.isUsable(name)) {
-          outer.put(name, valueIn(values, name));
-          setLocal(name, StoredSettings.usable(name, value));
-        }
+        outer.put(name, valueIn(values, name));
+        setLocal(name, StoredSettings.usable(name, value));
       });
       return work.get();
     } finally {

@@ -31,15 +31,9 @@ public final class StoredSettings {
               + "|(from|join)_collapse_limit|(maintenance_)?work_mem|plan_cache_mode|temp_buffers"
               + "|max_parallel_(maintenance_workers|workers_per_gather)|synchronous_commit"
               + "|lc_(monetary|numeric|time)|xmloption|backslash_quote|default_table_access_method"
-              + "|(plpgsql|pgaudit)\\.\\w+");
+              + "|plpgsql\\.\\w+");
 
   private StoredSettings() {}
-
-  /// Returns false for a name that an earlier release has stored as that of a custom setting, and
-  /// that is now reserved.
-  static boolean isUsable(String name) {
-    return !AuditSettings.isName(name) || SettingValues.defaultOf(name) != null;
-  }
 
   /// Returns a value with which a session or function starts, or the default if an earlier release
   /// may have stored it unchecked and it is invalid. An error would lock the role out.
@@ -62,7 +56,7 @@ public final class StoredSettings {
   public static Map<String, String> changed(
       Map<String, String> before, SessionStatement change, SessionContext session) {
     Map<String, String> after = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-    after.putAll(before);
+    after.putAll(AuditSettings.fromStored(before));
     switch (change) {
       case SessionStatement.Reset(_, String name) when name == null ->
           after
@@ -82,7 +76,7 @@ public final class StoredSettings {
               session);
       default -> throw SqlError.unsupported("storing this kind of setting", change.at());
     }
-    return Map.copyOf(after);
+    return AuditSettings.toStored(after);
   }
 
   private static void remove(Map<String, String> all, String name, SessionContext session) {

@@ -18,7 +18,6 @@ import io.halcyon.sql.catalog.store.Memberships;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.settings.AuditSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -71,8 +70,8 @@ public final class LimitGuard {
     ObjectCounts.requireWithinLimits(before, edit.snapshot());
   }
 
-  /// The previous release would ignore limits and audit settings. It accepts `temp_file_limit`, so
-  /// that stays accepted.
+  /// The previous release would ignore limits. It accepts `temp_file_limit`, so that stays
+  /// accepted.
   private static void requireNoNewLimit(DescriptorDiff change, ClusterVersionSource cluster) {
     Limits now = Limits.of(change.newDescriptor());
     for (Limit limit : Limit.ALL) {
@@ -82,21 +81,6 @@ public final class LimitGuard {
         cluster.requireFinalized(limit.setting());
       }
     }
-    List<Map.Entry<String, String>> old = storedSettings(change.oldDescriptor());
-    for (Map.Entry<String, String> setting : storedSettings(change.newDescriptor())) {
-      if (AuditSettings.isName(setting.getKey()) && !old.contains(setting)) {
-        cluster.requireFinalized(setting.getKey());
-      }
-    }
-  }
-
-  private static List<Map.Entry<String, String>> storedSettings(@Nullable Descriptor holder) {
-    return switch (holder) {
-      case RoleDescriptor role -> List.copyOf(role.settings().entrySet());
-      case DatabaseDescriptor database ->
-          database.settings().values().stream().flatMap(each -> each.entrySet().stream()).toList();
-      case null, default -> List.of();
-    };
   }
 
   private void check(DescriptorDiff change) {

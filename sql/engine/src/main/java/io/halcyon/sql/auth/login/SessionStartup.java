@@ -8,6 +8,7 @@ import io.halcyon.sql.catalog.Limit;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.settings.AuditSettings;
 import io.halcyon.sql.settings.SettingPrivileges;
 import java.util.Map;
 import java.util.TreeMap;
@@ -78,7 +79,8 @@ public record SessionStartup(
     Map<String, String> stored = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     Map<String, String> sources = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     BiConsumer<String, Map<String, String>> add =
-        (source, settings) -> {
+        (source, own) -> {
+          Map<String, String> settings = AuditSettings.fromStored(own);
           stored.putAll(settings);
           settings.keySet().forEach(setting -> sources.put(setting, source));
         };

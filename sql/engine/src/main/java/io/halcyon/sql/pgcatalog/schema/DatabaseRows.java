@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.pgcatalog.AclColumns;
 import io.halcyon.sql.pgcatalog.SystemRows;
+import io.halcyon.sql.settings.AuditSettings;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
@@ -51,13 +52,19 @@ final class DatabaseRows {
 
   private static void settings(
       SystemRows rows, int database, RoleDescriptor role, Map<String, String> values) {
-    if (!values.isEmpty()) {
+    SqlArray config = settingsConfig(values);
+    if (config != null) {
       var _ =
           rows.next()
               .set("setdatabase", database)
               .set("setrole", AclColumns.isPublic(role) ? 0 : role.id())
-              .set("setconfig", config(values));
+              .set("setconfig", config);
     }
+  }
+
+  /// Like {@link #config}, for the stored settings of a role, database or function.
+  static @Nullable SqlArray settingsConfig(Map<String, String> stored) {
+    return config(AuditSettings.fromStored(stored));
   }
 
   /// Returns settings as an array of `name=value`, or null if there are none.

@@ -139,7 +139,7 @@ final class PgFunctions {
                 "proargnames",
                 named ? SqlArray.of(Types.TEXT, all.stream().map(Parameter::name).toList()) : null)
             .set("proargdefaults", defaults.isEmpty() ? null : defaults)
-            .set("proconfig", DatabaseRows.config(function.settings()))
+            .set("proconfig", DatabaseRows.settingsConfig(function.settings()))
             .set("prosrc", BodyDeparser.source(function, catalog))
             .set("prosqlbody", function.bound() ? BodyDeparser.source(function, catalog) : null);
     if (function.aggregate() != null) {

@@ -30,7 +30,7 @@ final class RoleRows {
       var _ =
           role(role, AclColumns.name(role, catalog, session), rows)
               .set("rolpassword", HIDDEN)
-              .set("rolconfig", DatabaseRows.config(role.settings()));
+              .set("rolconfig", DatabaseRows.settingsConfig(role.settings()));
     }
   }
 
@@ -73,7 +73,7 @@ final class RoleRows {
                 .set("passwd", HIDDEN)
                 .set("valuntil", role.validUntil())
                 .set("usecreatedb", createsDatabases(role))
-                .set("useconfig", DatabaseRows.config(role.settings()))
+                .set("useconfig", DatabaseRows.settingsConfig(role.settings()))
                 .set("usesuper", role.is(Attribute.SUPERUSER))
                 .set("usebypassrls", role.is(Attribute.BYPASS_ROW_SECURITY))
                 .set("userepl", role.is(Attribute.REPLICATION));

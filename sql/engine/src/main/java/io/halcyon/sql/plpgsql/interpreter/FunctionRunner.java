@@ -127,7 +127,7 @@ public final class FunctionRunner {
       Routine routine,
       @Nullable Object[] arguments,
       @Nullable TriggerContext triggerContext) {
-    Map<String, String> own = routine.descriptor().settings();
+    Map<String, String> own = AuditSettings.fromStored(routine.descriptor().settings());
     String definer = routine.definer();
     if (own.isEmpty() && definer == null) {
       return runBody(environment, routine, arguments, triggerContext);

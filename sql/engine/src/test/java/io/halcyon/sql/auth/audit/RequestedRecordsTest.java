@@ -1,9 +1,11 @@
 package io.halcyon.sql.auth.audit;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.session.ReusableStatement;
 import io.halcyon.sql.session.SilentClient;
@@ -222,6 +224,36 @@ class RequestedRecordsTest {
   }
 
   @Test
+  void norTakeAnythingFromTheAuditRole() {
+    admin.run(
+        """
+        create user app createrole; create user watched; alter table p owner to app;
+        alter table c owner to app; grant create on schema public to app; create role other;
+        grant select (a, b) on p to team; grant select on c to auditor; grant select on p to other;
+        alter role watched set pgaudit.role = auditor
+        """);
+    var app = new AuditedSession(storage, "app", Map.of());
+    for (String sql :
+        List.of(
+            "revoke select on c from auditor",
+            "revoke select (b) on p from team",
+            "revoke all on p from team",
+            "revoke team from auditor",
+            "grant team to app; drop owned by team",
+            "alter role auditor noinherit",
+            "alter role auditor rename to blind")) {
+      assertThat(app.sqlState(sql)).as(sql).isEqualTo("42501");
+    }
+    app.run(
+        """
+        revoke select on p from other; drop role other; grant update on p to auditor;
+        alter table p alter b type varchar(9); alter table p drop b; alter table p rename to q;
+        truncate c; drop table c
+        """);
+    admin.run("revoke all on q from team, auditor");
+  }
+
+  @Test
   void norUndoWhatADefinersFunctionHasSetForItsSession() {
     admin.run(
         """
@@ -235,6 +267,61 @@ class RequestedRecordsTest {
     for (String sql : List.of("reset all", "discard all")) {
       app.run(sql);
       assertThat(app.run("table p")).as(sql).containsExactly(READ_P);
+    }
+  }
+
+  @Test
+  void whatAnEarlierReleaseLetATenantStoreHasNoEffect() {
+    admin.run(
+        """
+        create user app; grant select on p to app; grant create on schema public to app;
+        alter database halcyon set pgaudit.log = read
+        """);
+    new AuditedSession(storage, "app", Map.of())
+        .run(
+            """
+            alter role app set earlier.log = none; alter role app set earlier.other = 1;
+            alter role app in database halcyon set earlier.log_statement = off;
+            create function quiet() returns bigint language sql set earlier.log = none
+              as 'select count(*) from p'
+            """);
+    Map.copyOf(storage.committed())
+        .forEach((key, value) ->
+            storage.store(
+                key,
+                new String(value, ISO_8859_1).replace("earlier.", "pgaudit.").getBytes(ISO_8859_1)));
+
+    var app = new AuditedSession(storage, "app", Map.of());
+    assertThat(app.session.settings().find("earlier.log")).isNull();
+    assertThat(app.run("table p")).containsExactly(READ_P);
+    assertThat(app.details("statement")).doesNotContain("");
+    for (var caller : List.of(app, new AuditedSession(storage))) {
+      assertThat(caller.run("select quiet()")).contains(READ_P);
+    }
+    // A dump would restore them as a superuser.
+    app.run(
+        """
+        do $$ begin
+          assert array(select setconfig::text from pg_db_role_setting) = array['{pgaudit.log=read}'];
+          assert (select rolconfig is null from pg_roles where rolname = 'app');
+          assert (select proconfig is null from pg_proc where proname = 'quiet');
+          assert pg_get_functiondef('quiet'::regproc) not like '%pgaudit%';
+        end $$
+        """);
+
+    new AuditedSession(storage).run("alter role app set \"PGAUDIT.Log\" = none");
+    assertThat(new AuditedSession(storage, "app", Map.of()).run("table p")).isEmpty();
+    new AuditedSession(storage).run("alter role app reset pgaudit.log");
+    assertThat(new AuditedSession(storage, "app", Map.of()).run("table p")).containsExactly(READ_P);
+  }
+
+  @Test
+  void noSettingIsStoredUntilTheUpgradeIsFinalized() {
+    storage.level = Finalization.BEFORE;
+    for (String holder : List.of("role team", "role all", "database halcyon", "function a_of")) {
+      assertThat(admin.sqlState("alter %s set pgaudit.log = read".formatted(holder)))
+          .as(holder)
+          .isEqualTo("55000");
     }
   }
 }
