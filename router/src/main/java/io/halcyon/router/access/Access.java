@@ -385,7 +385,7 @@ public final class Access {
   /// default database are counted with the database name as a prefix.
   public AuditAndQuotaHook sessionHook(Caller caller, int processId, DatabaseDescriptor database) {
     String place = database.id() == DatabaseDescriptor.FIRST_ID ? "" : database.name() + ".";
-    return new SessionAudit(
+    return new SessionHook(
         this, caller, caller.actor(Integer.toString(processId), database.name()), place);
   }
 

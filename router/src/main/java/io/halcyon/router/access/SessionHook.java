@@ -12,7 +12,7 @@ import io.halcyon.sql.error.SqlError;
 /// Connects a client's SQL session to the audit trail and to its role's rate limit.
 ///
 /// @param place the prefix of the objects whose accesses are counted
-record SessionAudit(Access access, Caller caller, Actor actor, String place)
+record SessionHook(Access access, Caller caller, Actor actor, String place)
     implements AuditAndQuotaHook {
   @Override
   public AuditAttempt attempt(AuditEvent event) {
