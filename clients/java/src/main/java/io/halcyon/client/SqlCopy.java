@@ -16,12 +16,16 @@ record SqlCopy(SqlAnswer answer, SqlStream stream) {
 
   long in(InputStream data) throws IOException {
     String tag = "";
-    for (SqlResponse each = answer.next(); each != null; each = answer.next()) {
-      switch (each.getKindCase()) {
-        case COPY_IN -> feed(data);
-        case DONE -> tag = each.getDone().getTag();
-        default -> throw notACopy();
+    try {
+      for (SqlResponse each = answer.next(); each != null; each = answer.next()) {
+        switch (each.getKindCase()) {
+          case COPY_IN -> feed(data);
+          case DONE -> tag = each.getDone().getTag();
+          default -> throw notACopy();
+        }
       }
+    } finally {
+      answer.abandon();
     }
     return count(tag);
   }
@@ -64,8 +68,7 @@ record SqlCopy(SqlAnswer answer, SqlStream stream) {
     return count(tag);
   }
 
-  private IllegalStateException notACopy() {
-    answer.abandon();
+  private static IllegalStateException notACopy() {
     return new IllegalStateException("the statement is not a COPY in this direction");
   }
 
