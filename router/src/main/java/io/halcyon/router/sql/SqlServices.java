@@ -77,13 +77,27 @@ public record SqlServices(
     try {
       return engine.admit(database, caller.name(), caller.authenticated());
     } catch (SqlError refused) {
-      // The login of a gRPC connection has no database.
-      if (caller.protocol() == Protocol.GRPC) {
-        AuditEvent event = AuditEvent.of(AuditClass.LOGIN, "CONNECT", "");
-        access.trail().refused(caller.actor("", database), event, Outcomes.of(refused));
-      }
-      throw refused;
+      throw recorded(refused, caller, database);
     }
+  }
+
+  private Settings initialSettings(
+      SessionStartup startup, Caller caller, Map<String, String> requested) {
+    try {
+      return new Settings(caller.name(), startup.settings(requested));
+    } catch (SqlError refused) {
+      throw recorded(refused, caller, startup.database().name());
+    }
+  }
+
+  /// Records the refusal of a gRPC session, whose connection has logged in without a database and
+  /// settings. On the other protocol it is the refusal of the login.
+  private SqlError recorded(SqlError refused, Caller caller, String database) {
+    if (caller.protocol() == Protocol.GRPC) {
+      AuditEvent event = AuditEvent.of(AuditClass.LOGIN, "CONNECT", "");
+      access.trail().refused(caller.actor("", database), event, Outcomes.of(refused));
+    }
+    return refused;
   }
 
   /// Without TLS, a gRPC caller has no address.
@@ -103,7 +117,7 @@ public record SqlServices(
       Map<String, String> requestedSettings,
       int processId) {
     DatabaseDescriptor found = startup.database();
-    Settings settings = new Settings(caller.name(), startup.settings(requestedSettings));
+    Settings settings = initialSettings(startup, caller, requestedSettings);
     settings.sources(startup.sources(requestedSettings));
     settings.locale(found.collation());
     settings.follow(system);

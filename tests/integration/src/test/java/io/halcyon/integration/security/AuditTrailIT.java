@@ -11,6 +11,7 @@ import io.halcyon.cli.Run;
 import io.halcyon.client.Feed;
 import io.halcyon.client.FeedSpec;
 import io.halcyon.client.HalcyonClient;
+import io.halcyon.client.SqlOptions;
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.integration.Pages;
 import io.halcyon.proto.v1.AdminGrpc;
@@ -156,7 +157,12 @@ class AuditTrailIT {
         Run.halcyon(
             List.of(
                 "%s --router=%s --tls-ca=%s --tls-cert=%s --tls-key=%s"
-                    .formatted(words, cluster.routerAddress(), files.authorities(), files.certificate(), files.key())
+                    .formatted(
+                        words,
+                        cluster.routerAddress(),
+                        files.authorities(),
+                        files.certificate(),
+                        files.key())
                     .split(" ", -1)));
     assertThat(run.code()).as(run.err()).isZero();
   }
@@ -244,6 +250,9 @@ class AuditTrailIT {
         ann.sql().query("SELECT 1");
       }
       assertThatThrownBy(() -> ann.get("salaries/bob")).hasMessageContaining("denied");
+      SqlOptions unseen = SqlOptions.DEFAULT.with("pgaudit.log", "none");
+      assertThatThrownBy(() -> ann.sql().with(unseen).query("SELECT 1"))
+          .hasMessageContaining("permission denied");
     }
     try (HalcyonClient stranger = grpc("eve", PASSWORD)) {
       assertThatThrownBy(() -> stranger.get("k")).hasMessageContaining("login refused");
@@ -255,6 +264,7 @@ class AuditTrailIT {
         .hasSizeLessThan(5)
         .doesNotHaveDuplicates();
     await("message=refused", "user=ann", "did=READ", "object=keys 'salaries/'");
+    await("message=login refused", "user=ann", "did=CONNECT", "sqlstate=42501");
     await("message=login refused", "user=eve", "protocol=grpc", "from=127.0.0.1");
     await("message=login", "user=halcyon", "method=certificate");
   }
@@ -369,7 +379,8 @@ class AuditTrailIT {
             .hasMessageContaining("cannot write its audit log");
         postgres("boss", PASSWORD, "halcyon?ApplicationName=repair").close();
         bob.put("app/2", "meanwhile");
-        assertThatThrownBy(() -> drain("boss", 1)).hasMessageContaining("cannot write its audit log");
+        assertThatThrownBy(() -> drain("boss", 1))
+            .hasMessageContaining("cannot write its audit log");
         assertThat(metrics()).contains("halcyon_router_audit_failing 1");
         assertThat(cluster.admin().cluster().getState().toString()).doesNotContain("draining");
       } finally {
