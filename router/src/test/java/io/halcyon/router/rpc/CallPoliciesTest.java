@@ -108,7 +108,10 @@ class CallPoliciesTest {
         .contains("bucket", "secret_key")
         .doesNotContain("hunter2");
     assertThat(
-            policy("halcyon.v1.Admin/SetSystemSetting").ofRequest().apply(setting.build()).toString())
+            policy("halcyon.v1.Admin/SetSystemSetting")
+                .ofRequest()
+                .apply(setting.build())
+                .toString())
         .contains("primary_conninfo")
         .doesNotContain("hunter2");
   }

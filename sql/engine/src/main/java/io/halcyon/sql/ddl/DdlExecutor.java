@@ -1,8 +1,5 @@
 package io.halcyon.sql.ddl;
 
-import io.halcyon.sql.auth.check.AuditGuard;
-import io.halcyon.sql.auth.privilege.PrivilegeChecker;
-import io.halcyon.sql.catalog.store.CatalogSize;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.ast.ObjectKind;
@@ -12,14 +9,17 @@ import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.SubscriptionStatement;
 import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.auth.check.AuditGuard;
 import io.halcyon.sql.auth.check.DdlPrivilegeChecker;
 import io.halcyon.sql.auth.check.LimitGuard;
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.auth.role.RoleChanges;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.PredefinedRole;
 import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.store.CatalogSize;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.alter.AlterTableExecutor;
@@ -135,7 +135,9 @@ public final class DdlExecutor {
     AuditGuard.check(found, editor.snapshot(), editor.session(), editor.storage());
     LimitGuard.check(found, transaction.edit(), editor.session(), editor.storage());
     boolean superuser = PrivilegeChecker.of(found, editor.session()).isSuperuser();
-    transaction.temporary().defined(CatalogSize.OF_HEAP.require(statement, found, transaction.edit(), superuser));
+    transaction
+        .temporary()
+        .defined(CatalogSize.OF_HEAP.require(statement, found, transaction.edit(), superuser));
     transaction.catalogChanged();
     List<DescriptorDiff> differences = DescriptorDiff.between(before, editor.snapshot());
     var _ = ReferenceRecorder.complete(editor.snapshot());

@@ -80,7 +80,10 @@ public final class AuditCommand implements Callable<Integer> {
     if (!StrictFiles.isDirectory(log)) {
       return List.of(log);
     }
-    return StrictFiles.list(log).stream().filter(f -> f.toString().endsWith(".log")).sorted().toList();
+    return StrictFiles.list(log).stream()
+        .filter(f -> f.toString().endsWith(".log"))
+        .sorted()
+        .toList();
   }
 
   private void read(InputStream in) throws IOException {

@@ -76,7 +76,8 @@ class AuditCommandTest {
     for (int separator : new int[] {'\n', '\r', 0x0B, 0x0C, 0x1C, 0x85, 0x2028, 0x2029, 0}) {
       texts.add("x" + Character.toString(separator) + FORGED);
     }
-    texts.addAll(List.of("x\" user=\"root", "x\\\" user=\"root", "x\\", "x\",\"user\":\"root", "{}"));
+    texts.addAll(
+        List.of("x\" user=\"root", "x\\\" user=\"root", "x\\", "x\",\"user\":\"root", "{}"));
     Path file =
         log(
             json,
@@ -90,7 +91,8 @@ class AuditCommandTest {
 
     List<String> lines = List.of(Files.readString(file).split("\\R|[\\x00-\\x1F]"));
     assertThat(lines).hasSize(2 + 3 * texts.size());
-    assertThat(lines.stream().map(line -> Objects.requireNonNull(AuditLine.parse(line)).get("user")))
+    assertThat(
+            lines.stream().map(line -> Objects.requireNonNull(AuditLine.parse(line)).get("user")))
         .doesNotContain("root")
         .contains("x\" user=\"root", "x\\\" user=\"root", "x\\", "{}");
     Run run = audit("--where", "user=root");

@@ -53,7 +53,8 @@ class AuditLoggerTest {
   void onlyAnExplicitChoiceSwitchesItOff() {
     AuditLogger.configure(context, "off");
     assertThat(audit.isErrorEnabled()).isFalse();
-    assertThatThrownBy(() -> AuditLogger.configure(context, "no")).hasMessageContaining("on or off");
+    assertThatThrownBy(() -> AuditLogger.configure(context, "no"))
+        .hasMessageContaining("on or off");
   }
 
   @Test

@@ -94,7 +94,8 @@ public final class AuditGuard {
     }
   }
 
-  /// Returns whether a role loses its name, a membership, or a privilege on a relation that remains.
+  /// Returns whether a role loses its name, a membership, or a privilege on a relation that
+  /// remains.
   private static boolean isLoss(DescriptorDiff change, CatalogSnapshot after) {
     if (!(change.oldDescriptor() instanceof RoleDescriptor old)) {
       return false;

@@ -23,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Checks the catalog change of one statement against limits, and refuses the changes by which a
 /// tenant would escape them (docs/reference/tenant-limits.md#who-can-change-a-limit).

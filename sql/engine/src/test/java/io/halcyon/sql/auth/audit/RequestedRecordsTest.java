@@ -289,7 +289,9 @@ class RequestedRecordsTest {
         .forEach((key, value) ->
             storage.store(
                 key,
-                new String(value, ISO_8859_1).replace("earlier.", "pgaudit.").getBytes(ISO_8859_1)));
+                new String(value, ISO_8859_1)
+                    .replace("earlier.", "pgaudit.")
+                    .getBytes(ISO_8859_1)));
 
     var app = new AuditedSession(storage, "app", Map.of());
     assertThat(app.session.settings().find("earlier.log")).isNull();
