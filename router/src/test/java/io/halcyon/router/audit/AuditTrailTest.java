@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class AuditTrailTest {
   private static final Actor ANN = actor("ann", "10.0.0.1");
   private static final AuditEvent GRANT = AuditEvent.of(AuditClass.ROLE, "GRANT", "public.pay");
-  private static final SqlError WRONG = new SqlError("28P01", "password authentication failed");
+  private final SqlError wrong = new SqlError("28P01", "password authentication failed");
 
   private final FakeClock clock = new FakeClock();
   private final Output output = new Output();
@@ -206,11 +206,11 @@ class AuditTrailTest {
   @Test
   void aFloodOfRefusedLoginsIsCountedAndHidesNoOtherAddress() {
     for (int i = 0; i < 20_000; i++) {
-      trail.loginRefused(actor("guess" + i, "10.0.0.9"), LoginMethod.PASSWORD, WRONG);
+      trail.loginRefused(actor("guess" + i, "10.0.0.9"), LoginMethod.PASSWORD, wrong);
     }
-    trail.loginRefused(actor("bob", "10.0.0.2"), LoginMethod.PASSWORD, WRONG);
+    trail.loginRefused(actor("bob", "10.0.0.2"), LoginMethod.PASSWORD, wrong);
     trail.writeCounts();
-    trail.loginRefused(actor("later", "10.0.0.9"), LoginMethod.PASSWORD, WRONG);
+    trail.loginRefused(actor("later", "10.0.0.9"), LoginMethod.PASSWORD, wrong);
     trail.close();
 
     List<Map<String, String>> refused = lines("login refused");
@@ -225,7 +225,7 @@ class AuditTrailTest {
   @Test
   void aFloodFromManyAddressesIsBoundedToo() {
     for (int i = 0; i < 20_000; i++) {
-      trail.loginRefused(actor("bob", "address " + i), LoginMethod.PASSWORD, WRONG);
+      trail.loginRefused(actor("bob", "address " + i), LoginMethod.PASSWORD, wrong);
     }
     trail.close();
 

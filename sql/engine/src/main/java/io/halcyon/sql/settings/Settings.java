@@ -228,7 +228,8 @@ public final class Settings {
       // As in PostgreSQL, a SECURITY DEFINER function sees the status of its caller's session.
       return superuser.test(ofSession()) ? "on" : "off";
     }
-    if (Limit.named(name) instanceof Limit limit) {
+    Limit limit = Limit.named(name);
+    if (limit != null) {
       return LimitSettings.shown(limit, limits.get(), values.get(name));
     }
     if (SystemSettingRules.isOfRouter(name) && !applied.ofRouter().isEmpty()) {

@@ -225,7 +225,7 @@ class AuditTrailIT {
     assertThatThrownBy(() -> postgres("cy", PASSWORD + "!", "halcyon")).isNotNull();
     assertThatThrownBy(() -> postgres("cy", PASSWORD, "absent")).isNotNull();
     assertThatThrownBy(() -> postgres("cy", PASSWORD, "halcyon?sslmode=disable")).isNotNull();
-    assertThatThrownBy(() -> postgres("cy", PASSWORD, "halcyon?options=-c%20work_mem=" + PASSWORD))
+    assertThatThrownBy(() -> postgres("cy", PASSWORD, "halcyon?options=-c%20lock_timeout=" + PASSWORD))
         .isNotNull();
 
     assertThat(await("message=login", "user=cy", "protocol=postgres"))
@@ -271,14 +271,14 @@ class AuditTrailIT {
 
   @Test
   void administrativeCallsAndConsoleActions() throws Exception {
-    administer("admin rebalance throttle 7MiB");
+    administer("admin rebalance pause");
     assertThat(console("boss", PASSWORD, "/rebalance/pause")).isEqualTo(200);
     assertThat(console("boss", PASSWORD, "/rebalance/resume")).isEqualTo(200);
     assertThat(console("bob", PASSWORD, "/rebalance/pause")).isEqualTo(401);
     assertThatThrownBy(() -> drain("bob", 1)).hasMessageContaining("PERMISSION_DENIED");
     assertThatThrownBy(() -> drain("boss", 99)).hasMessageContaining("INVALID_ARGUMENT");
 
-    assertThat(outcomeOf("did=Admin/SetRebalance", "change=bytes_per_second: 7340032"))
+    assertThat(outcomeOf("protocol=grpc", "did=Admin/SetRebalance", "change=paused: true"))
         .containsEntry("user", "halcyon")
         .containsEntry("outcome", "succeeded");
     assertThat(outcomeOf("protocol=console", "change=paused: true"))
