@@ -225,7 +225,8 @@ class AuditTrailIT {
     assertThatThrownBy(() -> postgres("cy", PASSWORD + "!", "halcyon")).isNotNull();
     assertThatThrownBy(() -> postgres("cy", PASSWORD, "absent")).isNotNull();
     assertThatThrownBy(() -> postgres("cy", PASSWORD, "halcyon?sslmode=disable")).isNotNull();
-    assertThatThrownBy(() -> postgres("cy", PASSWORD, "halcyon?options=-c%20lock_timeout=" + PASSWORD))
+    assertThatThrownBy(
+            () -> postgres("cy", PASSWORD, "halcyon?options=-c%20lock_timeout=" + PASSWORD))
         .isNotNull();
 
     assertThat(await("message=login", "user=cy", "protocol=postgres"))

@@ -94,14 +94,13 @@ public final class AuditGuard {
     }
   }
 
-  /// Returns whether a role loses its name, a membership, or a privilege on a relation that
-  /// remains.
+  /// Returns whether a role is dropped, or loses a membership or a privilege on a remaining
+  /// relation.
   private static boolean isLoss(DescriptorDiff change, CatalogSnapshot after) {
     if (!(change.oldDescriptor() instanceof RoleDescriptor old)) {
       return false;
     }
     return !(change.newDescriptor() instanceof RoleDescriptor now)
-        || !old.name().equals(now.name())
         || (now.is(Attribute.NO_INHERIT) && !old.is(Attribute.NO_INHERIT))
         || !now.memberOf().containsAll(old.memberOf())
         || Lists.any(old.objectsDifferingIn(now), id -> losesPrivilege(old, now, after.find(id)));

@@ -230,7 +230,7 @@ class RequestedRecordsTest {
         create user app createrole; create user watched; alter table p owner to app;
         alter table c owner to app; grant create on schema public to app; create role other;
         grant select (a, b) on p to team; grant select on c to auditor; grant select on p to other;
-        alter role watched set pgaudit.role = auditor
+        alter role watched set pgaudit.role = auditor; create role idle; grant idle to auditor
         """);
     var app = new AuditedSession(storage, "app", Map.of());
     for (String sql :
@@ -241,7 +241,7 @@ class RequestedRecordsTest {
             "revoke team from auditor",
             "grant team to app; drop owned by team",
             "alter role auditor noinherit",
-            "alter role auditor rename to blind")) {
+            "drop role idle")) {
       assertThat(app.sqlState(sql)).as(sql).isEqualTo("42501");
     }
     app.run(
