@@ -230,7 +230,8 @@ class RequestedRecordsTest {
         create user app createrole; create user watched; alter table p owner to app;
         alter table c owner to app; grant create on schema public to app; create role other;
         grant select (a, b) on p to team; grant select on c to auditor; grant select on p to other;
-        alter role watched set pgaudit.role = auditor; create role idle; grant idle to auditor
+        alter role watched set pgaudit.role = auditor; create role idle; grant idle to auditor;
+        grant auditor, team, idle, other to app with admin option
         """);
     var app = new AuditedSession(storage, "app", Map.of());
     for (String sql :
@@ -239,10 +240,11 @@ class RequestedRecordsTest {
             "revoke select (b) on p from team",
             "revoke all on p from team",
             "revoke team from auditor",
-            "grant team to app; drop owned by team",
+            "drop owned by team",
             "alter role auditor noinherit",
             "drop role idle")) {
       assertThat(app.sqlState(sql)).as(sql).isEqualTo("42501");
+      assertThat(app.details("reason")).as(sql).last().asString().contains("audit role");
     }
     app.run(
         """
