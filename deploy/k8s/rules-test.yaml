@@ -35,6 +35,9 @@ tests:
       - {series: 'halcyon_router_slots_lost', values: 0x30}
       - {series: 'halcyon_router_erasure_pending_seconds', values: 600x30}
       - {series: 'halcyon_router_placement_rules_unmet', values: 0x25 1x4}
+      - {series: 'halcyon_router_tenant_stored_limit_ratio', values: NaN 0.9x29}
+      - {series: 'halcyon_router_audit_failing', values: 0x30}
+      - {series: 'halcyon_router_audit_lost_total', values: 0x10 3x19}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
@@ -73,6 +76,8 @@ tests:
       - {series: 'halcyon_router_erasure_pending_seconds', values: 22000x30}
       - {series: 'halcyon_router_placement_rules_unmet', values: 1x30}
       - {series: 'halcyon_router_tenant_stored_limit_ratio', values: 0.95x30}
+      - {series: 'halcyon_router_audit_failing{pod="a"}', values: 0x29 1}
+      - {series: 'halcyon_router_audit_lost_total{pod="b"}', values: 0x25 3x4}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
@@ -104,6 +109,7 @@ tests:
           - {labels: '{alertname="HalcyonErasureStalled"}', value: 1}
           - {labels: '{alertname="HalcyonPlacementRuleUnmet"}', value: 1}
           - {labels: '{alertname="HalcyonTenantNearStorageLimit"}', value: 1}
+          - {labels: '{alertname="HalcyonAuditFailing"}', value: 2}
   - name: alerts about backups and feeds outlast a router, and ignore one that knows nothing
     interval: 1m
     input_series:

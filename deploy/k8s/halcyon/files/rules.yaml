@@ -286,3 +286,9 @@ groups:
         annotations:
           summary: A database or role stores {{ $value | humanizePercentage }} of its limit.
           runbook: docs/operate/runbooks.md#halcyontenantnearstoragelimit
+      - alert: HalcyonAuditFailing
+        expr: halcyon_router_audit_failing == 1 or increase(halcyon_router_audit_lost_total[10m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: Router {{ or $labels.pod $labels.instance }} cannot write its audit log, or has lost audit records.
+          runbook: docs/operate/runbooks.md#halcyonauditfailing
