@@ -115,11 +115,11 @@ public final class OpenSession implements AutoCloseable {
     this.client = HostPort.canonicalHost(client);
     this.control = control;
     this.openedMillis = registry.clock.millis();
+    this.charged = CurrentTenant.enter(identity.tenant());
     this.memory = new RequestMemory(registry.pool, registry.clock);
     markIdle(false);
     session.setCancelCallback(this::notifyCancelled);
     OF_THREAD.set(this);
-    this.charged = CurrentTenant.enter(identity.tenant());
   }
 
   /// Runs a blocking wait. If the calling thread serves a session whose request has been cancelled,
