@@ -10,11 +10,15 @@ import io.halcyon.sql.catalog.store.StoredBytes;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.monitor.Usage;
 import io.halcyon.sql.monitor.UsageTable;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
 /// Connects the usage of tenants to the memory pools, the key-value interface and the metrics.
 record UsageMonitor(DistributedSqlEngine engine, TenantMetrics metrics) {
+  /// Measuring takes a request for each database, so scrapes cause a few requests a second at most.
+  private static final Duration SIZES_LIFETIME_PER_DATABASE = Duration.ofMillis(300);
+
   static UsageMonitor start(RouterContext context, EngineComponent sql) {
     DistributedSqlEngine engine = sql.engine();
     UsageTable usage = engine.counters().usage();
@@ -29,6 +33,7 @@ record UsageMonitor(DistributedSqlEngine engine, TenantMetrics metrics) {
             () -> context.view().current().version() > 0,
             new StoredBytes(Map.of(), Map.of()),
             engine::storedBytes,
+            sizes -> SIZES_LIFETIME_PER_DATABASE.multipliedBy(sizes.byDatabase().size()),
             context.clock());
     context.metrics().beforeScrape(() -> metrics.setStored(stored.get(), catalog(engine)));
     return new UsageMonitor(engine, metrics);

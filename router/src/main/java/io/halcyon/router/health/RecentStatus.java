@@ -2,9 +2,11 @@ package io.halcyon.router.health;
 
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,7 @@ public final class RecentStatus<T> {
   private final BooleanSupplier inUse;
   private final T none;
   private final Supplier<T> read;
+  private final Function<T, Duration> lifetime;
   private final PhysicalClock clock;
   private volatile @Nullable T latest;
   private @Nullable CompletableFuture<Boolean> run; // guarded by this
@@ -29,7 +32,18 @@ public final class RecentStatus<T> {
   /// @param inUse whether there is anything to read; must not block
   /// @param none the status while there is nothing to read
   public RecentStatus(BooleanSupplier inUse, T none, Supplier<T> read, PhysicalClock clock) {
+    this(inUse, none, read, _ -> Duration.ZERO, clock);
+  }
+
+  /// @param lifetime keeps a status that is costly to read for longer than the usual two seconds
+  public RecentStatus(
+      BooleanSupplier inUse,
+      T none,
+      Supplier<T> read,
+      Function<T, Duration> lifetime,
+      PhysicalClock clock) {
     this.inUse = inUse;
+    this.lifetime = lifetime;
     this.none = none;
     this.read = read;
     this.clock = clock;
@@ -46,13 +60,17 @@ public final class RecentStatus<T> {
   public synchronized @Nullable T get() {
     if (!inUse.getAsBoolean()) {
       latest = none;
-    } else if (run == null
-        || (run.isDone() && clock.monotonicNanos() - startedNanos > LIFETIME_NANOS)) {
+    } else if (run == null || (run.isDone() && isOutdated(latest))) {
       startedNanos = clock.monotonicNanos();
       run = CompletableFuture.supplyAsync(this::refresh, Thread::startVirtualThread);
       var _ = run.copy().completeOnTimeout(false, WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
     }
     return latest;
+  }
+
+  private boolean isOutdated(@Nullable T status) {
+    long ownNanos = status == null ? 0 : lifetime.apply(status).toNanos();
+    return clock.monotonicNanos() - startedNanos > Math.max(LIFETIME_NANOS, ownNanos);
   }
 
   private boolean refresh() {

@@ -3,6 +3,7 @@ package io.halcyon.router.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.proto.internal.v1.RouterAnswer;
 import io.halcyon.proto.internal.v1.RouterQuestion;
 import io.halcyon.sql.monitor.LocalStatistics;
@@ -30,12 +31,13 @@ class ClusterStatisticsTest {
           return 0;
         }
       };
+  private final LocalStatistics nearCounts = new LocalStatistics(clock);
+  private final LocalStatistics farCounts = new LocalStatistics(clock);
   private final ClusterStatistics near =
-      new ClusterStatistics(
-          new LocalStatistics(clock), (question, _) -> askFar(question), 1, () -> connected);
+      new ClusterStatistics(nearCounts, (question, _) -> askFar(question), 1, () -> connected);
   private final ClusterStatistics far =
       new ClusterStatistics(
-          new LocalStatistics(clock), (question, _) -> answer(near, question), 2, () -> connected);
+          farCounts, (question, _) -> answer(near, question), 2, () -> connected);
 
   private PeerRouters.Responses askFar(RouterQuestion question) {
     questions++;
@@ -54,6 +56,23 @@ class ClusterStatisticsTest {
   private StatisticsReport reportAt(long millis) {
     now = millis;
     return near.report(StatisticsSource.Scope.OBJECTS, 0);
+  }
+
+  @Test
+  void usageLacksASilentRoutersPartUntilItReturns() {
+    Tenant tenant = new Tenant(7, 8);
+    nearCounts.usage().of(tenant).read(1);
+    farCounts.usage().of(tenant).read(10);
+    reachable = false;
+    silent = List.of("router far");
+    StatisticsReport partial = near.report(StatisticsSource.Scope.USAGE, 0);
+    assertThat(partial.missing()).isEqualTo(silent);
+    assertThat(partial.tenants().values()).map(each -> each.total().rowsRead()).containsExactly(1L);
+
+    reachable = true;
+    assertThat(near.report(StatisticsSource.Scope.USAGE, 0).tenants().values())
+        .map(each -> each.total().rowsRead())
+        .containsExactly(11L);
   }
 
   @Test

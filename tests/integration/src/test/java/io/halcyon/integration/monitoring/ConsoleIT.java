@@ -173,6 +173,13 @@ class ConsoleIT {
       assertThat(response.statusCode()).isEqualTo(200);
       assertThat(response.body()).doesNotContain("secret");
     }
+    String metrics =
+        Eventually.matches(
+            "a tenant has series of its own",
+            Duration.ofMinutes(1),
+            () -> send(get("http://" + cluster.routerHttpAddress() + "/metrics", "none")).body(),
+            body -> body.matches("(?s).*database=\"\\w+\",role=\"\\w+\".*"));
+    assertThat(metrics).doesNotContainPattern("(database|role)=\"[^\"\\d]");
   }
 
   @Test
