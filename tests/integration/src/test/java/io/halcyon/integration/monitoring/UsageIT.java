@@ -117,14 +117,15 @@ class UsageIT {
           shop,
           "select a from items where id = 1",
           "begin; insert into items values (0); rollback");
-      awaitRows(admin, counts, "shop|8|0|103|103");
+      // The client sends a batch between a BEGIN and a COMMIT.
+      awaitRows(admin, counts, "shop|10|0|103|103");
 
       for (String wrong : List.of("select 1 / (random() * 0)::int", "selec", "table missing")) {
         assertThatThrownBy(() -> run(shop, wrong)).isInstanceOf(SQLException.class);
         assertThatThrownBy(() -> near.query(wrong)).isInstanceOf(RuntimeException.class);
       }
       run(shop, "create table copied as table items");
-      awaitRows(admin, counts, "shop|15|6|205|205");
+      awaitRows(admin, counts, "shop|17|6|205|205");
       for (String view : List.of("database_usage where datname", "role_usage where usename")) {
         awaitRows(
             admin,
@@ -170,10 +171,10 @@ class UsageIT {
   @Test
   void memoryAndTemporaryFilesAreShownWhileTheyAreHeld() throws SQLException {
     var _ = tenant("sorter");
+    run(admin, "alter role sorter set halcyon.max_memory = '4MB'");
     try (Connection sorter = connectFar("sorter", "sorter")) {
       run(
           sorter,
-          "set work_mem = '1MB'",
           "begin",
           "declare c cursor for select md5(i::text) from generate_series(1, 100000) i order by 1",
           "fetch c");
