@@ -155,7 +155,15 @@ public final class SessionRunner implements Client {
         new SqlSession(
             engine.open(database),
             new Settings(user, settings),
-            new Identity(user, "halcyon", database, 1, proved, AuditAndQuotaHook.NONE, ClientConnection.local(), Tenants.of(catalog, database, user)),
+            new Identity(
+                user,
+                "halcyon",
+                database,
+                1,
+                proved,
+                AuditAndQuotaHook.NONE,
+                ClientConnection.local(),
+                Tenants.of(catalog, database, user)),
             () -> 0,
             Timeouts.NEVER,
             new Sessions() {

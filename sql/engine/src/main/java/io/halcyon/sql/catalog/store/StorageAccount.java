@@ -234,8 +234,7 @@ final class StorageAccount {
     }
   }
 
-  private void onMeasured(
-      Map<StoredRange, Long> measured, boolean precisely, long startNanos) {
+  private void onMeasured(Map<StoredRange, Long> measured, boolean precisely, long startNanos) {
     sizes = measured;
     total = sum(measured.values());
     grown = 0;

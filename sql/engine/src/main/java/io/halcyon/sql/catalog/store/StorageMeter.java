@@ -43,7 +43,8 @@ public final class StorageMeter {
       return limits
           .exceeded(Limit.STORED_BYTES, "size of stored data")
           .withDetail("It stores about %d bytes, and %d would be added.".formatted(stored, added))
-          .withHint("Delete rows, or truncate or drop tables. An administrator can raise the limit.");
+          .withHint(
+              "Delete rows, or truncate or drop tables. An administrator can raise the limit.");
     }
   }
 
@@ -179,8 +180,8 @@ public final class StorageMeter {
     }
   }
 
-  /// Returns the sizes of all databases and owners. They are reused for a time that grows
-  /// with their cost. Blocks.
+  /// Returns the sizes of all databases and owners. They are reused for a time that grows with
+  /// their cost. Blocks.
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if a shard is unavailable
   public StoredBytes totals(CatalogSnapshot catalog) {

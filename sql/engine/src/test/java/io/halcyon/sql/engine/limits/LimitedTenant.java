@@ -42,7 +42,9 @@ final class LimitedTenant {
   static String refused(SessionRunner session, String sqlState, String sql) {
     var error = session.ask(sql).error();
     assertThat(error).as(sql).isNotNull();
-    assertThat(Objects.requireNonNull(error).sqlState()).as("%s: %s", sql, error).isEqualTo(sqlState);
+    assertThat(Objects.requireNonNull(error).sqlState())
+        .as("%s: %s", sql, error)
+        .isEqualTo(sqlState);
     return error.message();
   }
 }

@@ -135,7 +135,8 @@ class StorageLimitTest {
     limit("2MB");
     for (String target : List.of("INSERT INTO t ", "CREATE TABLE u AS ")) {
       var error = Objects.requireNonNull(ann.ask(target + rows(1, 50_000)).error());
-      assertThat(error.detail()).matches("It stores about \\d+ bytes, and [23]\\d{6} would be added.");
+      assertThat(error.detail())
+          .matches("It stores about \\d+ bytes, and [23]\\d{6} would be added.");
     }
     ann.run("INSERT INTO t " + rows(1, 1500));
   }
