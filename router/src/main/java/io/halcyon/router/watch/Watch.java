@@ -2,6 +2,9 @@ package io.halcyon.router.watch;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.load.Backoff;
+import io.halcyon.core.tenant.FairSlots;
+import io.halcyon.core.tenant.Tenant;
+import io.halcyon.core.tenant.TenantAccount;
 import io.halcyon.proto.internal.v1.WatchShardRequest;
 import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.proto.v1.WatchResponse;
@@ -93,6 +96,7 @@ public final class Watch {
   private final WatchConfig config;
   private final WatchTarget target;
   private final WatchSink sink;
+  private final TenantAccount account;
   private final Watches owner;
   private final int progressMillis;
   private final WatchBufferMemory memory;
@@ -118,8 +122,9 @@ public final class Watch {
   /// Whether the lanes report only resolved timestamps, to fix the start of a watch from now.
   private boolean seekingStart;
 
-  Watch(Watches owner, WatchTarget target, WatchSink sink) {
+  Watch(Watches owner, WatchTarget target, WatchSink sink, TenantAccount account) {
     this.owner = owner;
+    this.account = account;
     this.dispatcher = owner.dispatcher();
     this.streams = owner.streams();
     this.loop = owner.loop();
@@ -128,7 +133,7 @@ public final class Watch {
     this.target = target;
     this.sink = sink;
     this.progressMillis = target.progressMillis();
-    this.memory = new WatchBufferMemory(owner.pool(), config.bufferBytesMax());
+    this.memory = new WatchBufferMemory(owner.pool(), account.tenant(), config.bufferBytesMax());
     if (sink.isInternal()) {
       memory.close(); // a closed reservation counts nothing
     }
@@ -229,6 +234,7 @@ public final class Watch {
         lanes.size() == 1 ? progressMillis : Math.min(progressMillis, SHARD_PROGRESS_MILLIS_MAX);
     int messageBytes =
         Math.clamp(ALL_MESSAGES_BYTES / lanes.size(), MESSAGE_BYTES_MIN, MESSAGE_BYTES_MAX);
+    Tenant holder = FairSlots.holder(account.tenant());
     WatchShardRequest open =
         (seekingStart || sink.wantsOnlyProgress()
                 ? WatchTarget.progressRequest()
@@ -236,6 +242,9 @@ public final class Watch {
             .setShard(lane.route.shard())
             .setEpoch(owned)
             .setPurpose(sink.purpose())
+            .setDatabase(holder.database())
+            .setRole(holder.role())
+            .setAdministrator(account.quotas().administrator())
             .setAfterTimestamp(merge.reopen(lane.index))
             .setProgressMillis(shardProgress)
             .setMessageBytes(messageBytes)
@@ -559,7 +568,7 @@ public final class Watch {
     if (failure != null) {
       sink.end(failure);
     }
-    owner.ended(this, sink.purpose());
+    owner.ended(this);
   }
 
   private void closeLanes() {

@@ -38,7 +38,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Gatherers;
@@ -272,7 +271,7 @@ public final class AnalyzeRunner {
     statistics.read();
     Map<Long, TableStatistics> gone = statistics.all();
     CatalogSnapshot catalog = catalogs.current();
-    gone.keySet().removeIf(table -> catalog.find(table.intValue()) != null);
+    gone.keySet().removeIf(table -> catalog.has(table.intValue()));
     if (gone.isEmpty()) {
       return;
     }
@@ -281,7 +280,7 @@ public final class AnalyzeRunner {
       storage.update(transaction -> {
         StatisticsStore.logChange(transaction, tables);
         tables.forEach(table ->
-            StatisticsStore.remove(transaction, table, Objects.requireNonNull(gone.get(table))));
+            StatisticsStore.remove(transaction, table));
       });
     }
     statistics.read();

@@ -1,11 +1,12 @@
 package io.halcyon.sql.engine.services;
 
-import io.halcyon.sql.catalog.Limit;
-import io.halcyon.sql.auth.audit.SessionAudit;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.auth.audit.SessionAudit;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Limit;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.Limit;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.ScheduleReport;
 import io.halcyon.sql.catalog.store.StatisticsCache;
@@ -46,6 +47,7 @@ import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.pgcatalog.deparse.DeparsedNames;
 import io.halcyon.sql.settings.FixedSettings;
+import io.halcyon.sql.statement.CpuYield;
 import io.halcyon.sql.storage.Storage;
 import java.util.List;
 import java.util.Objects;
@@ -104,7 +106,7 @@ public final class DistributedSessionServices implements SessionServices, Waitin
     this.cancelled = cancelled;
     this.budgets =
         memory.session(
-            cancelled,
+            CpuYield.yielding(cancelled),
             () ->
                 Limit.TEMPORARY_BYTES.parse(
                     Objects.requireNonNullElse(
