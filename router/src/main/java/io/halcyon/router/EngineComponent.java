@@ -64,6 +64,7 @@ record EngineComponent(
         new Access(
             engine::catalog, clock, context.tls() == null, context.audit(), config.auditAccess());
     if (!access.isOpen()) {
+      access.limitBy(engine.storageMeter());
       context.onClose(access.startRefreshing(context.loops().next()));
     }
     EventLoopTimeouts timeouts = new EventLoopTimeouts(context.loops().next());

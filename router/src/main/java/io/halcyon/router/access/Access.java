@@ -21,6 +21,8 @@ import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
 import io.halcyon.sql.catalog.Tenants;
+import io.halcyon.sql.catalog.store.KeyQuotas;
+import io.halcyon.sql.catalog.store.StorageMeter;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.monitor.UsageTable;
@@ -77,6 +79,7 @@ public final class Access {
   private final AtomicBoolean refreshing = new AtomicBoolean();
   private volatile @Nullable CachedRoles cached;
   private volatile @Nullable UsageTable usage;
+  private volatile @Nullable StorageMeter meter;
   private volatile KeyGuard openGuard = KeyGuard.OPEN;
 
   @GuardedBy("reading")
@@ -184,6 +187,9 @@ public final class Access {
       } catch (HalcyonException e) {
         failed = new LoadFailure(e.failure(), began);
         throw e;
+      }
+      if (meter instanceof StorageMeter limits) {
+        var _ = limits.hasLimits(read);
       }
       boolean same = last != null && last.catalog() == read;
       CachedRoles current =
@@ -379,6 +385,16 @@ public final class Access {
   public void countIn(UsageTable table) {
     usage = table;
     openGuard = new KeyGuard(null, Caller.ANONYMOUS, table);
+  }
+
+  /// Sets what knows the limits on stored bytes. Call it before any caller is served.
+  public void limitBy(StorageMeter limits) {
+    meter = limits;
+  }
+
+  /// Returns the limits on a key-value caller's puts, by the cached roles. Never blocks.
+  KeyQuotas keyQuotas(Tenant tenant) {
+    return meter instanceof StorageMeter limits ? limits.keyQuotasOf(tenant.role()) : KeyQuotas.NONE;
   }
 
   /// Returns the audit and quota hook of a caller's session. Accesses to objects outside the

@@ -3,6 +3,7 @@ package io.halcyon.router.access;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.idempotency.RequestFingerprint;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.tenant.Tenant;
 import io.halcyon.rpc.CallGuard;
 import io.halcyon.sql.audit.AuditClass;
@@ -11,6 +12,8 @@ import io.halcyon.sql.audit.AuditOutcome;
 import io.halcyon.sql.auth.privilege.KeyAccess;
 import io.halcyon.sql.auth.privilege.KeyPrivileges;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
+import io.halcyon.sql.catalog.store.KeyQuotas;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.monitor.TenantUsage;
 import io.halcyon.sql.monitor.UsageTable;
 import java.util.ArrayList;
@@ -64,9 +67,11 @@ public final class KeyGuard {
     return accessControl == null ? null : accessControl.checkRateLimit(caller);
   }
 
-  /// Returns the accesses of a request that the cached privileges do not allow.
+  /// Returns the accesses of a request that the cached privileges do not allow, or all of them if
+  /// it may pass a limit on stored bytes.
   ///
-  /// @param uses called only if auditing is on or the caller's privileges are restricted
+  /// @param uses called only if auditing is on, or the caller's privileges are restricted, or it has
+  ///   such a limit
   public List<KeyAccess> findDenied(Supplier<List<KeyAccess>> uses) {
     if (accessControl == null) {
       return List.of();
@@ -74,6 +79,15 @@ public final class KeyGuard {
     KeyPrivileges keyPrivileges = accessControl.cachedKeyPrivileges(caller);
     if (keyPrivileges == null) {
       return uses.get();
+    }
+    KeyQuotas quotas = accessControl.keyQuotas(tenant);
+    if (!quotas.isEmpty()) {
+      List<KeyAccess> all = uses.get();
+      if (Lists.any(all, access -> access.storedBytes() > 0)
+          && (Lists.any(all, access -> !keyPrivileges.allows(access))
+              || !quotas.tryAdd(prefix -> KeyAccess.bytesStoredUnder(prefix, all)))) {
+        return all;
+      }
     }
     if (keyPrivileges.allowsAll() && !accessControl.countsAccesses()) {
       return List.of();
@@ -95,7 +109,8 @@ public final class KeyGuard {
     }
   }
 
-  /// Checks the accesses that {@link #findDenied} returned against the current privileges.
+  /// Checks the accesses that {@link #findDenied} returned against the current privileges and
+  /// limits.
   ///
   /// @param callback called later with the failure, or with null if all are allowed; must not block
   public void recheck(List<KeyAccess> refused, Consumer<@Nullable Failure> callback) {
@@ -114,7 +129,13 @@ public final class KeyGuard {
         audit(access, allowed);
         denied = allowed || denied != null ? denied : denied(access);
       }
+      if (denied == null) {
+        accessControl.keyQuotas(tenant).add(prefix -> KeyAccess.bytesStoredUnder(prefix, refused));
+      }
       return denied;
+    } catch (SqlError exceeded) {
+      // Clients retry RESOURCE_EXHAUSTED, which cannot help here.
+      return new Failure.Denied(exceeded.message());
     } catch (HalcyonException e) {
       return e.failure();
     }

@@ -1,6 +1,7 @@
 package io.halcyon.router.kv;
 
 import com.google.protobuf.ByteString;
+import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.v1.Compare;
@@ -26,6 +27,9 @@ public final class KeyAccessCollector {
   static List<KeyAccess> ofPoint(OpRequest request) {
     int start = request.keyOffset();
     byte[] key = Arrays.copyOfRange(request.buffer(), start, start + request.keyLength());
+    if (request.kind() == OpKind.PUT) {
+      return List.of(KeyAccess.ofPut(key, request.valueLength()));
+    }
     return List.of(KeyAccess.of(request.kind().writes() ? KeyRight.WRITE : KeyRight.READ, key));
   }
 
@@ -90,15 +94,21 @@ public final class KeyAccessCollector {
     accesses.add(KeyAccess.of(KeyRight.WRITE, key.toByteArray()));
   }
 
+  public void addPut(ByteString key, int valueBytes) {
+    accesses.add(KeyAccess.ofPut(key.toByteArray(), valueBytes));
+  }
+
   /// An increment returns the new value, so it also counts as a read.
   private void addIncrement(ByteString key) {
     addRead(key);
-    addWrite(key);
+    addPut(key, Long.BYTES);
   }
 
   public void addWrite(Write write) {
     if (write.hasIncrement()) {
       addIncrement(write.getKey());
+    } else if (write.hasPut()) {
+      addPut(write.getKey(), write.getPut().getValue().size());
     } else {
       addWrite(write.getKey());
     }

@@ -59,10 +59,13 @@ public final class KeyOperations implements LeaseStatements {
 
   /// Returns the privileges that a put needs.
   public static List<KeyAccess> uses(PutRequest request) {
-    return uses(
-        Span.point(key(request.getKey())),
-        request.getReturnPrevious(),
-        request.hasFence() ? request.getFence() : null);
+    List<KeyAccess> uses =
+        uses(
+            Span.point(key(request.getKey())),
+            request.getReturnPrevious(),
+            request.hasFence() ? request.getFence() : null);
+    uses.set(0, KeyAccess.ofPut(uses.getFirst().start(), request.getValue().size()));
+    return uses;
   }
 
   /// Returns the privileges that a deletion needs.
@@ -97,6 +100,7 @@ public final class KeyOperations implements LeaseStatements {
     return uses;
   }
 
+  /// Returns a mutable list that begins with the write.
   private static List<KeyAccess> uses(Span written, boolean read, @Nullable Fence fence) {
     List<KeyAccess> uses = new ArrayList<>(List.of(use(KeyRight.WRITE, written)));
     if (read) {

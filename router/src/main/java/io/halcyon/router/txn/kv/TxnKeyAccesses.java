@@ -35,7 +35,9 @@ final class TxnKeyAccesses {
           request.getGet().getKeysList().forEach(key -> accesses.addRead(UserKeys.stored(key)));
       case SCAN -> scanned(request.getScan(), accesses);
       case LOCK -> locked(request.getLock(), accesses);
-      case PUT -> accesses.addWrite(UserKeys.stored(request.getPut().getKey()));
+      case PUT ->
+          accesses.addPut(
+              UserKeys.stored(request.getPut().getKey()), request.getPut().getValue().size());
       case DELETE -> accesses.addWrite(UserKeys.stored(request.getDelete().getKey()));
       case FENCE -> accesses.addRead(UserKeys.stored(request.getFence().getName()));
       case ATTACH -> accesses.addWrite(UserKeys.stored(request.getAttach().getKey()));

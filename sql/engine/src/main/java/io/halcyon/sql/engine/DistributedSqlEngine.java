@@ -8,6 +8,7 @@ import io.halcyon.sql.auth.login.SessionStartup;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.store.JobKind;
 import io.halcyon.sql.catalog.store.StatisticsCache;
+import io.halcyon.sql.catalog.store.StorageMeter;
 import io.halcyon.sql.catalog.store.StoredBytes;
 import io.halcyon.sql.engine.apply.SubscriptionWorker;
 import io.halcyon.sql.engine.catalog.CatalogCache;
@@ -353,6 +354,10 @@ public final class DistributedSqlEngine implements SqlEngine {
   /// Returns the newest catalog that this process has read, without blocking.
   public CatalogSnapshot cachedCatalog() {
     return catalogs.cached();
+  }
+
+  public StorageMeter storageMeter() {
+    return statistics.meter();
   }
 
   /// Returns the sizes of all databases and owners. Blocks.

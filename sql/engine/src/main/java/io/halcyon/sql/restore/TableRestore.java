@@ -15,6 +15,7 @@ import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.SavedCatalog;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
+import io.halcyon.sql.catalog.store.StorageMeter;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.reference.TextResolver;
@@ -112,14 +113,16 @@ public final class TableRestore {
   /// The loaded keys, as {@link #inspect} has found them.
   public static final class Loaded {
     private final Map<Integer, Integer> storageIds;
+    private final Storage storage;
     private final int clusterVersion;
     private final @Nullable OidReferences references;
     private final List<OidRows> oidRows = new ArrayList<>();
 
     /// @param references null if no OID changes
     private Loaded(
-        Map<Integer, Integer> storageIds, int clusterVersion, @Nullable OidReferences references) {
-      this.clusterVersion = clusterVersion;
+        Map<Integer, Integer> storageIds, Storage storage, @Nullable OidReferences references) {
+      this.storage = storage;
+      this.clusterVersion = storage.clusterVersion();
       this.storageIds = storageIds;
       this.references = references;
     }
@@ -133,12 +136,12 @@ public final class TableRestore {
   public Loaded inspect(Storage storage, Map<Integer, Integer> storageIds) {
     CatalogSnapshot target = storage.readSnapshot(CatalogStore::load);
     if (scope.isAll() || isFinished(target, storageIds)) {
-      return new Loaded(storageIds, storage.clusterVersion(), null);
+      return new Loaded(storageIds, storage, null);
     }
     SelectedObjects selected = selectLoaded(target, storageIds);
     CatalogSnapshot backup = saved.snapshot();
     var references = new OidReferences(backup, target, selected.objects(), selected.existingIds());
-    Loaded loaded = new Loaded(storageIds, storage.clusterVersion(), references);
+    Loaded loaded = new Loaded(storageIds, storage, references);
     loaded.oidRows.addAll(
         OidRows.findAll(
             storage, backup, selected.objects(), storageIds, references, OID_REMEDY, () -> {}));
@@ -219,8 +222,11 @@ public final class TableRestore {
       }
     }
     loaded.oidRows.forEach(rows -> rows.rewrite(transaction, edit.snapshot(), renumbering));
+    List<Integer> tables =
+        objects.stream().filter(TableDescriptor.class::isInstance).map(Descriptor::id).toList();
+    StorageMeter.requireRoomForRestored(loaded.storage, current, edit.snapshot(), tables);
     edit.write(transaction, loaded.clusterVersion, _ -> false);
-    return objects.stream().filter(TableDescriptor.class::isInstance).map(Descriptor::id).toList();
+    return tables;
   }
 
   private static boolean references(CatalogSnapshot catalog, int number) {

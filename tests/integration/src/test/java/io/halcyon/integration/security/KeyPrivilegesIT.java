@@ -2,6 +2,7 @@ package io.halcyon.integration.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.halcyon.client.Action;
 import io.halcyon.client.Entry;
@@ -17,8 +18,10 @@ import io.halcyon.client.TransactionOptions;
 import io.halcyon.client.Watch;
 import io.halcyon.client.WatchSpec;
 import io.halcyon.client.Write;
+import io.halcyon.client.WriteOptions;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.rpc.tls.Login;
 import io.halcyon.rpc.tls.PemFiles;
 import io.halcyon.rpc.tls.Tls;
@@ -137,6 +140,48 @@ class KeyPrivilegesIT {
       // On the connection that was opened while it was allowed.
       assertThatThrownBy(() -> untilRefused(() -> carol.get("news/1")))
           .hasMessageContaining("permission denied for keys");
+    }
+  }
+
+  @Test
+  void aRoleStoresNoMoreThanItsLimitUnderItsPrefixes() throws IOException {
+    sql.update("CREATE ROLE team");
+    sql.update("GRANT READ, WRITE ON KEYS 'team/', 'team/a' TO team");
+    sql.update("ALTER ROLE team SET halcyon.max_stored_bytes = '105kB'");
+    sql.update("CREATE USER quentin PASSWORD 'q' IN ROLE team");
+    sql.update("GRANT WRITE ON KEYS 'own/' TO quentin");
+    String value = "v".repeat(10_240);
+    try (HalcyonClient member = as("quentin", "q")) {
+      for (int i = 0; i < 40; i++) {
+        member.put("team/a0", value);
+      }
+      for (int i = 1; i < 10; i++) {
+        member.put("team/a" + i, value);
+      }
+      for (ThrowingCallable put :
+          List.<ThrowingCallable>of(
+              () -> member.put("team/b", value),
+              () -> member.put("team/b", value, WriteOptions.DEFAULT.withPrevious()),
+              () -> member.batch(Write.put("team/b", value)),
+              () -> member.compareAndSet("team/b", null, value),
+              () -> member.execute(Program.of(Write.put("team/b", value))),
+              () ->
+                  member.transact(transaction -> {
+                    transaction.put("team/b", value);
+                    return 0;
+                  }))) {
+        assertThatThrownBy(put)
+            .hasMessageContaining("exceeds halcyon.max_stored_bytes (105kB) of role \"team\"");
+      }
+      member.put("own/1", value);
+      assertThat(member.scan(Scan.prefix("team/"))).hasSize(10);
+      assertThat(sql.query("SELECT 1 FROM halcyon_limits WHERE used / 10240 = 10"))
+          .hasSize(1);
+
+      member.delete("team/a0");
+      Eventually.holds(
+          "there is room again",
+          () -> catchThrowable(() -> member.put("team/b", value)) == null);
     }
   }
 

@@ -5,6 +5,7 @@ import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.text.scalar.BytesText;
 import io.halcyon.sql.value.Bytes;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 
 /// An access to a range of stored keys of the key-value interface, with the privilege that it
@@ -12,8 +13,31 @@ import java.util.Objects;
 ///
 /// @param start inclusive
 /// @param end exclusive
-public record KeyAccess(KeyRight privilege, byte[] start, byte[] end) {
+/// @param storedBytes the size of the key and the value that it stores; 0 if it stores none
+public record KeyAccess(KeyRight privilege, byte[] start, byte[] end, int storedBytes) {
   private static final int AREA_BYTES_MAX = 64;
+
+  public KeyAccess(KeyRight privilege, byte[] start, byte[] end) {
+    this(privilege, start, end, 0);
+  }
+
+  /// Returns the access that stores a value under one stored key.
+  public static KeyAccess ofPut(byte[] key, int valueBytes) {
+    return new KeyAccess(
+        KeyRight.WRITE, key, Arrays.copyOf(key, key.length + 1), key.length + valueBytes);
+  }
+
+  /// Returns the bytes that some accesses store under a prefix of stored keys.
+  public static long bytesStoredUnder(byte[] prefix, List<KeyAccess> accesses) {
+    long bytes = 0;
+    for (KeyAccess access : accesses) {
+      if (access.start.length >= prefix.length
+          && Arrays.equals(access.start, 0, prefix.length, prefix, 0, prefix.length)) {
+        bytes += access.storedBytes;
+      }
+    }
+    return bytes;
+  }
 
   /// Returns the access to one stored key.
   public static KeyAccess of(KeyRight privilege, byte[] key) {

@@ -9,6 +9,7 @@ import io.halcyon.sql.catalog.ObjectCounts;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.storage.Storage;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -63,6 +64,9 @@ final class StorageAccount {
   final AtomicLong uncommitted = new AtomicLong();
 
   private Map<StoredRange, Long> sizes = new HashMap<>();
+  // The keys of the key-value interface, and the part of them that no measurement has confirmed.
+  private long keyBytes;
+  private long putBytes;
   private long total;
   private long grown;
   private long catalogVersion;
@@ -85,17 +89,9 @@ final class StorageAccount {
 
   /// Returns the stored bytes, as precisely as their distance from a limit requires. May block.
   long estimate(long limit) {
-    CompletableFuture<Boolean> awaited = null;
+    CompletableFuture<Boolean> awaited;
     synchronized (this) {
-      boolean near = total >= limit / 2;
-      long age = clock.monotonicNanos() - measuredNanos;
-      long ageMax = near ? NEAR_AGE_NANOS : FAR_AGE_NANOS;
-      if (!known || age > 2 * ageMax) {
-        awaited = measure(near);
-      } else if (age > ageMax || (grown > (limit - total) / 4 && !isRecent())) {
-        // Other routers use the same room, so a process looks again when it has used a part.
-        var _ = measure(near);
-      }
+      awaited = measureIfDue(limit);
       if (awaited == null) {
         return total;
       }
@@ -106,13 +102,34 @@ final class StorageAccount {
     }
   }
 
+  /// Returns whether some more bytes fit by a figure that is fresh enough. Never blocks.
+  synchronized boolean isKnownToFit(long bytes, long limit) {
+    return measureIfDue(limit) == null && total + uncommitted.get() + bytes <= limit;
+  }
+
+  /// Returns the measurement for which a write must wait, if any.
+  private @Nullable CompletableFuture<Boolean> measureIfDue(long limit) {
+    boolean near = total >= limit / 2;
+    long age = clock.monotonicNanos() - measuredNanos;
+    long ageMax = near ? NEAR_AGE_NANOS : FAR_AGE_NANOS;
+    if (!known || age > 2 * ageMax) {
+      return measure(near);
+    }
+    // Other routers use the same room, so a process looks again when it has used a part.
+    if (age > ageMax || (grown > (limit - total) / 4 && !isRecent())) {
+      var _ = measure(near);
+    }
+    return null;
+  }
+
   /// Returns the stored bytes by a recent and precise measurement. May block.
   long exact() {
     // The measurement that is under way may be a rough one.
     for (int tries = 0; tries < 2; tries++) {
       CompletableFuture<Boolean> awaited;
       synchronized (this) {
-        if (precise && isRecent()) {
+        // Puts may have replaced values.
+        if (precise && isRecent() && putBytes == 0) {
           break;
         }
         awaited = measure(true);
@@ -124,7 +141,7 @@ final class StorageAccount {
       if (newest.version() > catalogVersion) {
         // Dropped and truncated tables stop counting at once.
         sizes.keySet().retainAll(new HashSet<>(rangesIn(newest)));
-        total = sum(sizes.values());
+        total = sum(sizes.values()) + keyBytes;
         catalogVersion = newest.version();
       }
       return Math.max(0, total);
@@ -140,7 +157,15 @@ final class StorageAccount {
     }
   }
 
+  static long liveBytes(Storage storage, List<byte[]> prefixes, int blocks) {
+    return Arrays.stream(storage.liveBytesOf(prefixes, blocks)).sum();
+  }
+
   private List<StoredRange> rangesIn(CatalogSnapshot version) {
+    return rangesOf(version, holder);
+  }
+
+  static List<StoredRange> rangesOf(CatalogSnapshot version, int holder) {
     return ObjectCounts.objectsOf(version, holder).stream()
         .flatMap(object -> StoredRange.of(object).stream())
         .toList();
@@ -166,6 +191,14 @@ final class StorageAccount {
     if (Math.abs(bytes) >= LARGE_BYTES) {
       settledNanos = clock.monotonicNanos() + SETTLE_NANOS;
     }
+  }
+
+  /// Records puts that this process has admitted.
+  synchronized void addPuts(long bytes) {
+    keyBytes += bytes;
+    putBytes += bytes;
+    total += bytes;
+    grown += bytes;
   }
 
   /// Makes the next write wait for a measurement.
@@ -211,14 +244,15 @@ final class StorageAccount {
               ? storage.readSnapshot(now -> CatalogStore.load(storage, now, cached))
               : cached;
       List<StoredRange> ranges = rangesIn(whole);
-      long[] bytes =
-          storage.liveBytesOf(
-              Lists.map(ranges, StoredRange::prefix), precisely ? PRECISE_BLOCKS : ROUGH_BLOCKS);
+      int blocks = precisely ? PRECISE_BLOCKS : ROUGH_BLOCKS;
+      long[] bytes = storage.liveBytesOf(Lists.map(ranges, StoredRange::prefix), blocks);
+      long keys = liveBytes(storage, KeyQuotas.prefixesOf(whole, holder), blocks);
       Map<StoredRange, Long> measured = new HashMap<>();
       for (int i = 0; i < bytes.length; i++) {
         measured.put(ranges.get(i), bytes[i]);
       }
       synchronized (this) {
+        keyBytes = keys;
         onMeasured(measured, precisely, startNanos);
         catalogVersion = whole.version();
       }
@@ -236,7 +270,8 @@ final class StorageAccount {
 
   private void onMeasured(Map<StoredRange, Long> measured, boolean precisely, long startNanos) {
     sizes = measured;
-    total = sum(measured.values());
+    total = sum(measured.values()) + keyBytes;
+    putBytes = 0;
     grown = 0;
     known = true;
     precise = precisely;

@@ -14,10 +14,11 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.Storage;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,12 +40,19 @@ public final class StorageMeter {
       return limits.get(Limit.STORED_BYTES);
     }
 
+    /// May block.
+    void requireRoom(long bytes) {
+      long room = bytesMax() - bytes - account.uncommitted.get();
+      if (account.estimate(bytesMax()) > room) {
+        long stored = account.exact();
+        if (stored > room) {
+          throw exceeded(stored, bytes);
+        }
+      }
+    }
+
     SqlError exceeded(long stored, long added) {
-      return limits
-          .exceeded(Limit.STORED_BYTES, "size of stored data")
-          .withDetail("It stores about %d bytes, and %d would be added.".formatted(stored, added))
-          .withHint(
-              "Delete rows, or truncate or drop tables. An administrator can raise the limit.");
+      return StorageMeter.exceeded(limits, stored, added);
     }
   }
 
@@ -52,13 +60,20 @@ public final class StorageMeter {
   ///
   /// @param byHolder by the id of a database or role
   /// @param byTable caches {@link #quotasOf}
+  /// @param byCaller caches {@link #keyQuotasOf}
   private record Quotas(
-      CatalogSnapshot catalog, Map<Integer, Quota> byHolder, Map<Integer, List<Quota>> byTable) {}
+      CatalogSnapshot catalog,
+      Map<Integer, Quota> byHolder,
+      Map<Integer, List<Quota>> byTable,
+      Map<Integer, KeyQuotas> byCaller) {
+    Quotas(CatalogSnapshot catalog, Map<Integer, Quota> byHolder) {
+      this(catalog, byHolder, new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
+    }
+  }
 
   private final Storage storage;
   private final PhysicalClock clock;
-  private volatile Quotas quotas =
-      new Quotas(new CatalogSnapshot(0, List.of()), Map.of(), new ConcurrentHashMap<>());
+  private volatile Quotas quotas = new Quotas(new CatalogSnapshot(0, List.of()), Map.of());
 
   // Guards the next two fields, and is held during a measurement.
   private final Object totalsLock = new Object();
@@ -102,7 +117,7 @@ public final class StorageMeter {
         }
       }
     }
-    quotas = new Quotas(whole, byHolder, new ConcurrentHashMap<>());
+    quotas = new Quotas(whole, byHolder);
     outdated.forEach(StorageAccount::invalidate);
   }
 
@@ -136,6 +151,54 @@ public final class StorageMeter {
     return Stream.of(catalog.databaseOf(table), catalog.owner(table.id()).id())
         .flatMap(holder -> Stream.ofNullable(known.byHolder.get(holder)))
         .toList();
+  }
+
+  /// Returns the quotas for which a role's puts count, in the newest catalog that {@link
+  /// #hasLimits} has seen. Never blocks.
+  public KeyQuotas keyQuotasOf(int role) {
+    Quotas known = quotas;
+    return known.byHolder.isEmpty()
+        ? KeyQuotas.NONE
+        : known.byCaller.computeIfAbsent(
+            role, _ -> KeyQuotas.of(known.catalog, role, known.byHolder));
+  }
+
+  private static SqlError exceeded(Limits limits, long stored, long added) {
+    return limits
+        .exceeded(Limit.STORED_BYTES, "size of stored data")
+        .withDetail("It stores about %d bytes, and %d would be added.".formatted(stored, added))
+        .withHint("Delete rows, or truncate or drop tables. An administrator can raise the limit.");
+  }
+
+  /// Checks that restored tables, whose keys are loaded, fit into the limits of the existing
+  /// databases and roles that gain them. A restored database or role is exempt, so that a backup of
+  /// one that was above its limit can be restored. Blocks.
+  ///
+  /// @throws SqlError 53400
+  public static void requireRoomForRestored(
+      Storage storage, CatalogSnapshot before, CatalogSnapshot after, List<Integer> tables) {
+    CatalogSnapshot whole = after.whole();
+    Map<Integer, List<byte[]>> gained = new TreeMap<>();
+    for (int id : tables) {
+      Descriptor table = Objects.requireNonNull(whole.find(id));
+      for (int holder : List.of(whole.databaseOf(table), whole.owner(id).id())) {
+        gained
+            .computeIfAbsent(holder, _ -> new ArrayList<>())
+            .addAll(Lists.map(StoredRange.of(table), StoredRange::prefix));
+      }
+    }
+    gained.forEach((holder, prefixes) -> {
+      Limits limits = Limits.of(before.whole().find(holder));
+      if (limits.has(Limit.STORED_BYTES) && storage.isFinalized()) {
+        List<byte[]> old = new ArrayList<>(KeyQuotas.prefixesOf(before, holder));
+        StorageAccount.rangesOf(before, holder).forEach(range -> old.add(range.prefix()));
+        long stored = StorageAccount.liveBytes(storage, old, StorageAccount.PRECISE_BLOCKS);
+        long added = StorageAccount.liveBytes(storage, prefixes, StorageAccount.PRECISE_BLOCKS);
+        if (added > 0 && stored + added > limits.get(Limit.STORED_BYTES)) {
+          throw exceeded(limits, stored, added);
+        }
+      }
+    });
   }
 
   /// Runs the copy of a database if there is room for it, and reserves that room meanwhile. The
@@ -204,6 +267,12 @@ public final class StorageMeter {
                 byOwner.merge(owner, bytes, Long::sum);
               });
         }
+        for (RoleDescriptor role : whole.roles()) {
+          if (Limits.of(role).has(Limit.STORED_BYTES) && storage.isFinalized()) {
+            List<byte[]> keys = KeyQuotas.prefixesOf(whole, role.id());
+            byOwner.merge(role.id(), StorageAccount.liveBytes(storage, keys, blocks), Long::sum);
+          }
+        }
         totals = new StoredBytes(byDatabase, byOwner);
         long now = clock.monotonicNanos();
         totalsUntilNanos = now + Math.max(REUSE_NANOS_MIN, REUSE_FACTOR * (now - startNanos));
@@ -235,7 +304,7 @@ public final class StorageMeter {
         byOwner.put(
             owner,
             storage.isFinalized()
-                ? Arrays.stream(storage.liveBytesOf(own, blocks)).sum()
+                ? StorageAccount.liveBytes(storage, own, blocks)
                 : storage.bytesOf(own)));
     return byOwner;
   }
