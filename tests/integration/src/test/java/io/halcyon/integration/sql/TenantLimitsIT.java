@@ -231,6 +231,34 @@ class TenantLimitsIT {
   }
 
   @Test
+  void concurrentSessionsStopNearTheStorageLimit() throws Exception {
+    run(here, "CREATE TABLE t (id int, v text)");
+    limit("max_stored_bytes", "2MB");
+    List<Future<?>> sessions = new ArrayList<>();
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (int i = 0; i < 8; i++) {
+        String address = i % 2 == 0 ? cluster.routerPostgresAddress() : second.postgresAddress();
+        sessions.add(
+            threads.submit(() -> {
+              try (Connection own = connect(address)) {
+                int done = 0;
+                while (done < 200 && passes(own, insert("t", 1, 40))) {
+                  done++;
+                }
+                return done;
+              }
+            }));
+      }
+    }
+    for (Future<?> session : sessions) {
+      var _ = session.get();
+    }
+    // Each router may use the room once, and a measurement misses commits that are under way.
+    assertThat(Integer.parseInt(rows(here, "SELECT count(*) FROM t").getFirst()))
+        .isBetween(1_500, 2 * 2_100 + 8 * 40);
+  }
+
+  @Test
   void deletesMakeRoomOnAllRoutersWhileTheRowsAreStillInFiles() throws Exception {
     run(
         here,

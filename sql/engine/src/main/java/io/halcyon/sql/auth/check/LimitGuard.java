@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -104,7 +105,10 @@ public final class LimitGuard {
     switch (change.newDescriptor()) {
       case null -> requireReleasable(change.latest(), "drop");
       case RoleDescriptor role when old == null -> inherit(role);
-      case RoleDescriptor role -> checkOwnership(change.oldRole(), role);
+      case RoleDescriptor role -> {
+        checkOwnership(change.oldRole(), role);
+        checkLogin(change.oldRole(), role);
+      }
       case DatabaseDescriptor created when old == null -> inherit(created);
       // No role records the objects of the first role.
       case Descriptor created when old == null -> requireLimitedOwner(created, actors);
@@ -142,6 +146,27 @@ public final class LimitGuard {
         .filter(owned -> owned instanceof DatabaseDescriptor && owned.id() != except)
         .map(Limits::of)
         .toList();
+  }
+
+  /// A role with `CREATEROLE` could otherwise log in as one that is limited less. A certificate
+  /// proves a name, so that counts as a credential too.
+  private void checkLogin(RoleDescriptor old, RoleDescriptor now) {
+    if (Lists.any(actors, actor -> actor.id() == now.id())
+        || (old.name().equals(now.name())
+            && Objects.equals(old.password(), now.password())
+            && (old.is(RoleDescriptor.Attribute.LOGIN)
+                || !now.is(RoleDescriptor.Attribute.LOGIN)))) {
+      return;
+    }
+    for (Limits limits : Lists.map(actors, Limits::of)) {
+      for (Limit limit : Limit.ALL) {
+        if (limit != Limit.TEMPORARY_BYTES
+            && restricts(limit, limits.get(limit))
+            && Limits.of(now).get(limit) > limits.get(limit)) {
+          throw denied("change how role \"%s\" logs in".formatted(old.name()), limits, limit);
+        }
+      }
+    }
   }
 
   private void checkOwnership(RoleDescriptor old, RoleDescriptor now) {

@@ -85,6 +85,12 @@ public final class StorageCharge implements AutoCloseable {
     return !quotasOf(table).isEmpty();
   }
 
+  /// Returns whether a table is known to be below its limits. Never blocks.
+  public boolean hasRoom(TableDescriptor table) {
+    return quotasOf(table).stream()
+        .allMatch(quota -> quota.account().isKnownToFit(1, quota.bytesMax()));
+  }
+
   /// Records that a table grows, or with a negative number shrinks. May block.
   ///
   /// @throws io.halcyon.sql.error.SqlError 53400
@@ -100,7 +106,6 @@ public final class StorageCharge implements AutoCloseable {
     for (Quota quota : quotas) {
       Sum sum = sumOf(quota.account());
       if (sum.bytes > UNCHECKED_BYTES && sum.bytes >= sum.announced + STEP_BYTES) {
-        announce(quota.account(), sum, sum.bytes);
         require(quota, sum);
       }
     }
@@ -135,6 +140,8 @@ public final class StorageCharge implements AutoCloseable {
     if (sum.bytes <= 0) {
       return;
     }
+    // Of two writers that want the same room, at least one sees the other.
+    announce(account, sum, sum.bytes);
     long room = quota.bytesMax() - sum.bytes - (account.uncommitted.get() - sum.announced);
     if (account.estimate(quota.bytesMax()) <= room) {
       return;

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Measures the bytes that databases and roles store, and has the accounts of those with a limit
-/// (docs/internals/tenant-limits.md). Thread-safe.
+/// (docs/reference/tenant-limits.md#stored-bytes). Thread-safe.
 public final class StorageMeter {
   /// The totals are reused for this many times as long as they took, and at least for a second.
   private static final int REUSE_FACTOR = 20;

@@ -18,10 +18,10 @@ import io.halcyon.sql.statement.StatementOptions;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.table.TableLayout;
-import io.halcyon.sql.table.write.FixedWidth;
 import io.halcyon.sql.table.write.PrimaryKeyLookup;
 import io.halcyon.sql.table.write.UniqueCheck;
 import io.halcyon.sql.table.write.UpdatePushdown;
+import io.halcyon.sql.type.PhysicalType;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -95,10 +95,11 @@ public final class BlindWritePlanner {
     if (table.temporary() || table.cached() || hasDependents(dml, layout, transaction.snapshot())) {
       return WritePlan.READ_FIRST;
     }
-    // A storage limit needs to know by how much the row grows.
+    // A storage limit needs to know by how much the row grows. While there is room, the next
+    // measurement is soon enough for the few bytes of a number or a time.
     if (dml instanceof BoundDml.Update update
         && transaction.storages().isMetered(table)
-        && !FixedWidth.areAll(table, update.assignments().keySet())) {
+        && !(assignsFixedWidths(update, table) && transaction.storages().hasRoom(table))) {
       return WritePlan.READ_FIRST;
     }
     byte[] key = PrimaryKeyLookup.key(layout, dml.source(), context);
@@ -110,6 +111,11 @@ public final class BlindWritePlanner {
             ? compile(update, layout, key, transaction, context)
             : new WritePlan.Patch(table, key, null, () -> null);
     return patch != null ? patch : WritePlan.READ_FIRST;
+  }
+
+  private static boolean assignsFixedWidths(BoundDml.Update update, TableDescriptor table) {
+    return update.assignments().keySet().stream()
+        .allMatch(at -> table.columns().get(at).sqlType().physicalType() != PhysicalType.OBJECT);
   }
 
   /// Returns whether a statement is an `UPDATE` or `DELETE` whose target allows a patch. A shard

@@ -61,6 +61,11 @@ public final class SessionTables implements DdlTransaction.Storages {
     return charge().isLimited(table);
   }
 
+  /// Returns whether a table is known to be below its limits on stored bytes. Never blocks.
+  public boolean hasRoom(TableDescriptor table) {
+    return charge().hasRoom(table);
+  }
+
   @Override
   public void onGrowth(TableDescriptor table, long bytes) {
     charge().add(table, bytes);

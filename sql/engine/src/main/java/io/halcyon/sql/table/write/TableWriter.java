@@ -9,7 +9,6 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.EntryWrites;
 import io.halcyon.sql.encoding.LossyKeys;
-import io.halcyon.sql.encoding.OutOfLineValues;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -253,13 +252,7 @@ public final class TableWriter {
       byte[] stored = primary ? stored(before, row) : null;
       byte[] value = index.value(after.row(row), stored, writes.rowVersion());
       boolean same = old != null && Arrays.equals(key, old.keys().get(row));
-      if (stored != null) {
-        if (same
-            && writes.isMetered()
-            && !OutOfLineValues.hasOutOfLineValues(stored)
-            && FixedWidth.isAllThatDiffers(layout.table(), before, after, row)) {
-          writes.onFreed(Math.max(0, value.length - stored.length));
-        }
+      if (primary) {
         index
             .outOfLine()
             .write(

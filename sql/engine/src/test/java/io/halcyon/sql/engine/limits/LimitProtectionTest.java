@@ -44,6 +44,23 @@ class LimitProtectionTest {
   }
 
   @Test
+  void theSettingsThatADumpReadsRecreateTheLimits() {
+    admin.run("ALTER DATABASE shop SET halcyon.max_stored_bytes = '1536MB'");
+    admin.run("ALTER ROLE ann SET halcyon.max_statement_time = 1500");
+    List<String> limits = tenant.limits();
+    List<String> dump =
+        admin.run(
+            """
+            SELECT format('ALTER %s SET %I TO %L', who, split_part(s, '=', 1), split_part(s, '=', 2))
+            FROM pg_db_role_setting, unnest(setconfig) s,
+                LATERAL (SELECT CASE setrole WHEN 0 THEN 'DATABASE shop' ELSE 'ROLE ann' END) h(who)
+            """);
+    admin.run("ALTER DATABASE shop RESET ALL; ALTER ROLE ann RESET ALL");
+    dump.forEach(admin::run);
+    assertThat(tenant.limits()).hasSize(2).isEqualTo(limits);
+  }
+
+  @Test
   void invalidValuesAndPlacesAreRefused() {
     for (String value : List.of("'lots'", "0", "10001", "'5MB'", "-2", "1e99")) {
       assertThat(refused(admin, "22023", "ALTER ROLE ann SET halcyon.weight = " + value))
@@ -165,6 +182,16 @@ class LimitProtectionTest {
     refused(ann, "42501", "DROP ROLE app");
     admin.run("ALTER ROLE app SET halcyon.max_statement_time = '1min'");
     ann.run("DROP ROLE app");
+  }
+
+  @Test
+  void aLimitedRoleCannotTakeOverTheLoginOfAnother() {
+    admin.run("ALTER ROLE ann CREATEROLE; CREATE ROLE free");
+    admin.run("ALTER ROLE ann SET halcyon.max_statement_time = '1min'");
+    for (String change : List.of("PASSWORD 'known'", "LOGIN", "RENAME TO mine")) {
+      refused(ann, "42501", "ALTER ROLE free " + change);
+    }
+    ann.run("ALTER ROLE ann PASSWORD 'new'; CREATE ROLE app; ALTER ROLE app LOGIN PASSWORD 'p'");
   }
 
   @Test

@@ -76,19 +76,27 @@ class StorageLimitTest {
         CREATE TRIGGER keep BEFORE DELETE ON t FOR EACH ROW EXECUTE FUNCTION keep();
         CREATE MATERIALIZED VIEW m AS SELECT id FROM t;
         CREATE TABLE plain (id int PRIMARY KEY, v text, n int);
-        INSERT INTO plain VALUES (1, 'some text', NULL)
+        INSERT INTO plain VALUES (1, 'some text', 2000000)
         """);
     limit("100kB");
     ann.run("DELETE FROM t WHERE id = 1");
     ann.run("BEGIN; INSERT INTO history VALUES (5); DELETE FROM t WHERE id = 5; COMMIT");
     ann.run("UPDATE t SET v = upper(v)");
     ann.run("UPDATE plain SET n = 1000000");
-    ann.run("UPDATE plain SET n = 2000000000 WHERE id = 1");
+    ann.run("UPDATE plain SET n = n + 1 WHERE id = 1");
     ann.run("UPDATE plain SET v = 'less' WHERE id = 1");
     ann.run("REFRESH MATERIALIZED VIEW m");
     ann.run("CREATE TEMP TABLE scratch AS TABLE t");
     ann.run("TRUNCATE child; DROP TABLE plain");
     refused(ann, "53400", "INSERT INTO history VALUES (0)");
+  }
+
+  @Test
+  void anUpdateOfANumberCannotStoreTheDefaultsOfNewColumns() {
+    goAboveTheLimit();
+    ann.run("ALTER TABLE t ADD n int DEFAULT 0, ADD w text DEFAULT '%s'".formatted("w".repeat(500)));
+    refused(ann, "53400", "UPDATE t SET n = 1");
+    refused(ann, "53400", "UPDATE t SET n = 1 WHERE id = 1");
   }
 
   @Test
