@@ -1,5 +1,6 @@
 package io.halcyon.bench.databases;
 
+import java.io.PrintWriter;
 import io.halcyon.bench.cluster.Cluster;
 import io.halcyon.bench.cluster.Sql;
 import io.halcyon.bench.cluster.Waits;
@@ -121,20 +122,13 @@ public final class DatabasesCommand implements Callable<Integer> {
     return data.toAbsolutePath().resolve("%dx%d-on-%d".formatted(databases, tables, nodes));
   }
 
-  private void load(KeptCluster cluster, int databases) throws IOException, SQLException {
+  private void load(KeptCluster cluster, int databases) throws IOException, InterruptedException, SQLException {
     cluster.startNodes(nodes);
     cluster.startRouter();
     cluster.locate();
-    try (Sql admin = cluster.admin()) {
-      // Tenants are loaded in order, so only the last one can be incomplete.
-      long found = cluster.count("halcyon", "pg_database where datname like 'tenant%'");
-      for (int i = (int) Math.max(0, found - 1); i < databases; i++) {
-        new TenantSchema(i, tables).load(cluster, admin);
-        if ((i + 1) % 50 == 0) {
-          spec.commandLine().getErr().printf("%d of %d databases%n", i + 1, databases).flush();
-        }
-      }
-    }
+    PrintWriter err = spec.commandLine().getErr();
+    new TenantLoader(cluster, tables, directory(databases).resolve("tenants"))
+        .load(databases, done -> err.printf("%d of %d databases%n", done, databases).flush());
   }
 
   /// Returns whether all operations are within the target.
@@ -165,12 +159,11 @@ public final class DatabasesCommand implements Callable<Integer> {
 
   /// Also gives both routers equally cold code.
   private double restartSeconds(KeptCluster cluster) throws IOException, SQLException {
-    TenantSchema tenant = new TenantSchema(0, tables);
     cluster.stopRouter();
     long start = System.nanoTime();
     cluster.startRouter();
-    try (Sql sql = cluster.sql(tenant.name())) {
-      sql.expect("select count(*) from " + tenant.table(0), List.of(0L));
+    try (Sql sql = cluster.sql(TenantLoader.name(0))) {
+      sql.expect("select count(*) from " + TenantLoader.FIRST_TABLE, List.of(0L));
     }
     double seconds = Waits.secondsSince(start);
     cluster.locate();

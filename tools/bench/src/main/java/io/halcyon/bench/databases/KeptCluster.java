@@ -1,9 +1,5 @@
 package io.halcyon.bench.databases;
 
-import java.sql.ResultSet;
-import java.sql.Statement;
-import java.sql.DriverManager;
-import java.sql.Connection;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.halcyon.bench.cluster.Sql;
@@ -77,21 +73,15 @@ final class KeptCluster implements AutoCloseable {
 
   /// Connects to a database as the role of the same name.
   Sql sql(String tenant) throws SQLException {
-    return new Sql(url(tenant));
+    return new Sql(url(tenant, tenant));
   }
 
-  /// Counts the rows of a `FROM` clause in a tenant's database.
-  long count(String tenant, String from) throws SQLException {
-    try (Connection connection = DriverManager.getConnection(url(tenant));
-        Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery("select count(*) from " + from)) {
-      rows.next();
-      return rows.getLong(1);
-    }
+  Sql adminIn(String database) throws SQLException {
+    return new Sql(url(database, "halcyon"));
   }
 
-  private String url(String tenant) {
-    return "jdbc:postgresql://%s/%s?user=%s".formatted(postgres, tenant, tenant);
+  private String url(String database, String user) {
+    return "jdbc:postgresql://%s/%s?user=%s".formatted(postgres, database, user);
   }
 
   /// Returns the CPU seconds of all servers so far, without their JIT compilers.

@@ -33,12 +33,12 @@ final class Operations {
 
   /// Runs each operation once, in the next tenant's database, and leaves nothing behind.
   void round(Sql admin) throws SQLException {
-    TenantSchema tenant = new TenantSchema((int) (rounds++ * STRIDE % databases), tables);
+    String tenant = TenantLoader.name((int) (rounds++ * STRIDE % databases));
     record("CREATE USER", admin.time("create user extra"));
     record("CREATE DATABASE", admin.time("create database extra owner extra"));
     long start = System.nanoTime();
-    try (Sql sql = cluster.sql(tenant.name())) {
-      sql.expect("select count(*) from " + tenant.table(0), List.of(0L));
+    try (Sql sql = cluster.sql(tenant)) {
+      sql.expect("select count(*) from " + TenantLoader.FIRST_TABLE, List.of(0L));
       record("connect and query", Waits.secondsSince(start) * 1e3);
       start = System.nanoTime();
       sql.expect(
@@ -50,7 +50,7 @@ final class Operations {
           "CREATE TABLE",
           sql.time(
               "create table scratch (id serial primary key, item bigint references %s, note text)"
-                  .formatted(tenant.table(0))));
+                  .formatted(TenantLoader.FIRST_TABLE)));
       record("ADD COLUMN", sql.time("alter table scratch add rank int default 0"));
       record("CREATE INDEX", sql.time("create index on scratch (rank)"));
       record("GRANT", sql.time("grant select on scratch to extra"));
