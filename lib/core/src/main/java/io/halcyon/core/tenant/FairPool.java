@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 public final class FairPool {
   private final MemoryPool pool;
   private final @Nullable FairPool parent;
-  private final WeakValues<Integer, AtomicLong> databases = new WeakValues<>(id -> new AtomicLong());
+  private final WeakValues<Integer, AtomicLong> databases =
+      new WeakValues<>(id -> new AtomicLong());
   private final WeakValues<Tenant, Holding> holdings = new WeakValues<>(this::newHolding);
 
   /// What one tenant holds in the pool.
@@ -42,6 +43,11 @@ public final class FairPool {
     return new PoolShare(pool, holdings.get(tenant), () -> administrator, null);
   }
 
+  /// Like {@link #shareOf(Tenant, boolean)}, for a tenant whose account says what it is.
+  public PoolShare shareOf(TenantAccount account) {
+    return shareOf(account, null);
+  }
+
   /// Returns a tenant's access to a pool of memory, which counts towards its quotas for memory.
   public PoolShare memoryOf(TenantAccount account) {
     return shareOf(account, account.memory());
@@ -53,7 +59,7 @@ public final class FairPool {
     return shareOf(account, account.spill());
   }
 
-  private PoolShare shareOf(TenantAccount account, TenantMeter meter) {
+  private PoolShare shareOf(TenantAccount account, @Nullable TenantMeter meter) {
     return new PoolShare(
         pool, holdings.get(account.tenant()), () -> account.quotas().administrator(), meter);
   }

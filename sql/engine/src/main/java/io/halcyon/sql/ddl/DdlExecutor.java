@@ -12,6 +12,7 @@ import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.SubscriptionStatement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.auth.check.DdlPrivilegeChecker;
+import io.halcyon.sql.auth.check.LimitGuard;
 import io.halcyon.sql.auth.role.RoleChanges;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CompositeDescriptor;
@@ -130,6 +131,7 @@ public final class DdlExecutor {
         .requireUnaffected(before, editor.snapshot(), tag);
     editor.cascadeEffects().report();
     checkPrivilegesAndAssignOwners(statement, found);
+    LimitGuard.check(found, transaction.edit(), editor.session(), editor.storage());
     boolean superuser = PrivilegeChecker.of(found, editor.session()).isSuperuser();
     transaction.temporary().defined(CatalogSize.OF_HEAP.require(statement, found, transaction.edit(), superuser));
     transaction.catalogChanged();

@@ -8,6 +8,7 @@ import io.halcyon.sql.auth.login.SessionStartup;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.store.JobKind;
 import io.halcyon.sql.catalog.store.StatisticsCache;
+import io.halcyon.sql.catalog.store.StoredBytes;
 import io.halcyon.sql.engine.apply.SubscriptionWorker;
 import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.engine.catalog.CatalogLeases;
@@ -289,7 +290,7 @@ public final class DistributedSqlEngine implements SqlEngine {
         schedules::reports,
         memory,
         clock,
-        new SessionNotifications(storage, notifications, database, config.statementBytesMax()),
+        new SessionNotifications(storage, notifications, database, memory),
         SandboxedFunctionCalls::of,
         database,
         cancelled);
@@ -309,10 +310,9 @@ public final class DistributedSqlEngine implements SqlEngine {
     }
   }
 
-  /// Returns whether the catalog lease shows that a version is still current. Never blocks.
+  /// See {@link CatalogLeases#coversSharedObjectsOf}.
   public boolean isLeased(long catalogVersion) {
-    var lease = leases.current();
-    return lease != null && lease.version() == catalogVersion;
+    return leases.coversSharedObjectsOf(catalogVersion);
   }
 
   @Override
@@ -353,6 +353,11 @@ public final class DistributedSqlEngine implements SqlEngine {
   /// Returns the newest catalog that this process has read, without blocking.
   public CatalogSnapshot cachedCatalog() {
     return catalogs.cached();
+  }
+
+  /// Returns the sizes of all databases and owners. Blocks.
+  public StoredBytes storedBytes() {
+    return statistics.meter().totals(cachedCatalog());
   }
 
   /// Changes the catalog in a separate transaction, outside any session. Blocks.

@@ -8,6 +8,7 @@ import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TransactionStatement;
 import io.halcyon.sql.ast.TransactionStatement.Mode;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +46,7 @@ final class SessionPrinter {
         out.raw(alter.values().isEmpty() ? "ALTER SYSTEM RESET " : "ALTER SYSTEM SET ");
         settingOrAll(alter.name());
         out.when(!alter.values().isEmpty(), " TO ");
-        options.values(alter.values());
+        options.valuesOf(Objects.requireNonNullElse(alter.name(), ""), alter.values());
       }
       case SessionStatement.Show show -> {
         out.raw("SHOW ");
@@ -118,7 +119,7 @@ final class SessionPrinter {
       setting(set.name());
       out.raw(" TO ").when(set.values().isEmpty(), "DEFAULT");
     }
-    options.values(set.values());
+    options.valuesOf(set.name(), set.values());
   }
 
   private void fetch(SessionStatement.Fetch fetch) {

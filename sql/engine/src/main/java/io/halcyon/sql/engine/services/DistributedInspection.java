@@ -17,11 +17,14 @@ import io.halcyon.sql.catalog.store.JobReport;
 import io.halcyon.sql.catalog.store.ScheduleReport;
 import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.catalog.store.StorageOrigin;
+import io.halcyon.sql.catalog.store.StoredBytes;
+import io.halcyon.sql.catalog.store.StoredBytesListing;
 import io.halcyon.sql.catalog.store.SubscriptionReport;
 import io.halcyon.sql.catalog.store.SubscriptionStore;
 import io.halcyon.sql.context.SessionClock;
 import io.halcyon.sql.context.StorageInspection;
 import io.halcyon.sql.engine.schemachange.JobControl;
+import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.Storage;
 import java.util.List;
@@ -39,6 +42,7 @@ record DistributedInspection(
     IndexCheck indexCheck,
     SessionClock clock)
     implements StorageInspection,
+        StoredBytesListing,
         JobListing,
         ScheduleReport.Listing,
         ColocationListing,
@@ -49,9 +53,15 @@ record DistributedInspection(
     return new RelationSizes(storage, statement.view().snapshot()).of(relation, what);
   }
 
+  /// Returns the statement's catalog, with recent objects of other databases too.
+  private CatalogSnapshot recentCatalog() {
+    EngineTransaction transaction = statement.transaction();
+    return transaction == null ? statement.view().snapshot() : transaction.confirmedSnapshot();
+  }
+
   @Override
   public @Nullable Long databaseBytes(Object which) {
-    CatalogSnapshot catalog = statement.view().snapshot();
+    CatalogSnapshot catalog = recentCatalog();
     Descriptor found =
         which instanceof Long oid
             ? catalog.find(oid.intValue())
@@ -69,6 +79,11 @@ record DistributedInspection(
       user.require(Privilege.CONNECT, found.id());
     }
     return new RelationSizes(storage, catalog.in(found.id())).ofAll();
+  }
+
+  @Override
+  public StoredBytes storedBytes() {
+    return statisticsCache.meter().totals(recentCatalog());
   }
 
   @Override
