@@ -65,6 +65,18 @@ public final class Sql implements AutoCloseable {
     check(query, actual, expected);
   }
 
+  /// Returns the first column of a query's rows.
+  public List<String> texts(String query) throws SQLException {
+    List<String> texts = new ArrayList<>();
+    try (Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery(query)) {
+      while (rows.next()) {
+        texts.add(rows.getString(1));
+      }
+    }
+    return texts;
+  }
+
   private static void check(String text, Object actual, Object expected) {
     if (!actual.equals(expected)) {
       throw new IllegalStateException(

@@ -1,5 +1,6 @@
 package io.halcyon.bench.databases;
 
+import java.util.function.IntConsumer;
 import java.io.PrintWriter;
 import io.halcyon.bench.cluster.Cluster;
 import io.halcyon.bench.cluster.Sql;
@@ -112,8 +113,8 @@ public final class DatabasesCommand implements Callable<Integer> {
     require(ProcessUsage.hasThreadTimes(), "CPU time per thread needs Linux's /proc");
     try (KeptCluster small = new KeptCluster(script, directory(few), jvmFlags);
         KeptCluster large = new KeptCluster(script, directory(many), jvmFlags)) {
-      load(small, few);
       load(large, many);
+      load(small, few);
       return rounds == 0 || compare(small, large) ? 0 : MISSED;
     }
   }
@@ -122,13 +123,16 @@ public final class DatabasesCommand implements Callable<Integer> {
     return data.toAbsolutePath().resolve("%dx%d-on-%d".formatted(databases, tables, nodes));
   }
 
-  private void load(KeptCluster cluster, int databases) throws IOException, InterruptedException, SQLException {
-    cluster.startNodes(nodes);
-    cluster.startRouter();
-    cluster.locate();
+  private void load(KeptCluster cluster, int databases)
+      throws IOException, InterruptedException, SQLException {
+    cluster.start(nodes);
     PrintWriter err = spec.commandLine().getErr();
-    new TenantLoader(cluster, tables, directory(databases).resolve("tenants"))
-        .load(databases, done -> err.printf("%d of %d databases%n", done, databases).flush());
+    IntConsumer progress = done -> err.printf("%d of %d databases%n", done, databases).flush();
+    // The longer load would leave its nodes with warmer code.
+    if (new TenantLoader(cluster, tables).load(databases, progress) && rounds > 0) {
+      cluster.stop();
+      cluster.start(nodes);
+    }
   }
 
   /// Returns whether all operations are within the target.

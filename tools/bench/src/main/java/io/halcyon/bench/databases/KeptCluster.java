@@ -39,10 +39,12 @@ final class KeptCluster implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(stopAtExit);
   }
 
-  /// Starts the nodes. `cluster start` has one set of flags, so the router is started separately.
-  void startNodes(int nodes) {
+  /// `cluster start` has one set of flags, so the router is started again with its own.
+  void start(int nodes) throws IOException {
     var _ = cluster(NODE_FLAGS, "start", "--nodes", Integer.toString(nodes));
     stopRouter();
+    startRouter();
+    locate();
   }
 
   void stopRouter() {
@@ -125,7 +127,7 @@ final class KeptCluster implements AutoCloseable {
     return new ScriptLaunch(script, flags, _ -> List.of()).run("", command.toArray(String[]::new));
   }
 
-  private void stop() {
+  void stop() {
     var _ = cluster(List.of(), "stop");
   }
 

@@ -1,30 +1,29 @@
 package io.halcyon.bench.databases;
 
 import io.halcyon.bench.cluster.Sql;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
-/// Creates the tenants' databases as copies of a template, each with its own owner.
+/// Creates the tenants' databases as copies of a template. Each has its own owner, who is a member
+/// of the role that owns all tables. An interrupted load continues where it ended.
 ///
 /// @param tables each has ten columns, a serial primary key, an index and three more defaults; all
 ///   but the first have a foreign key
-/// @param progress has the number of complete tenants, from which an interrupted load continues
-record TenantLoader(KeptCluster cluster, int tables, Path progress) {
+record TenantLoader(KeptCluster cluster, int tables) {
   static final String FIRST_TABLE = "items0";
 
-  private static final int BATCH = 20;
-  private static final int SESSIONS = 4;
+  private static final String DUPLICATE_DATABASE = "42P04";
+  private static final int REPORTED_EVERY = 50;
+  private static final int SESSIONS = 6;
   private static final String TABLE =
       """
       create table items%1$d (
@@ -40,68 +39,77 @@ record TenantLoader(KeptCluster cluster, int tables, Path progress) {
     return "tenant" + tenant;
   }
 
-  /// @param loaded receives the number of complete tenants after each batch
-  void load(int databases, IntConsumer loaded)
-      throws IOException, InterruptedException, SQLException {
-    int done = readProgress();
-    if (done == 0) {
-      createTemplate();
+  /// Returns whether any database was missing.
+  ///
+  /// @param progress now and then receives the number of complete tenants
+  boolean load(int databases, IntConsumer progress) throws InterruptedException, SQLException {
+    List<String> missing;
+    try (Sql admin = cluster.admin()) {
+      missing = missing(databases, admin.texts("select datname from pg_database"));
+      if (missing.isEmpty()) {
+        return false;
+      }
+      createTemplate(admin);
+      String users =
+          missing(databases, admin.texts("select rolname from pg_roles")).stream()
+              .map("create user %s in role model;"::formatted)
+              .collect(Collectors.joining());
+      admin.execute(users);
     }
-    try (ExecutorService sessions = Executors.newFixedThreadPool(SESSIONS)) {
-      while (done < databases) {
-        List<Callable<String>> batch = new ArrayList<>();
-        for (int end = Math.min(databases, done + BATCH); done < end; done++) {
-          String name = name(done);
-          batch.add(() -> create(name));
+    ExecutorService sessions = Executors.newFixedThreadPool(SESSIONS);
+    try {
+      int done = databases - missing.size();
+      for (Future<?> copy : missing.stream().map(name -> sessions.submit(copy(name))).toList()) {
+        var _ = copy.get();
+        if (++done % REPORTED_EVERY == 0) {
+          progress.accept(done);
         }
-        for (Future<String> each : sessions.invokeAll(batch)) {
-          var _ = each.get();
-        }
-        Files.writeString(progress, Integer.toString(done));
-        loaded.accept(done);
       }
     } catch (ExecutionException e) {
       throw new SQLException("cannot create a tenant: " + e.getMessage(), e);
+    } finally {
+      var _ = sessions.shutdownNow();
     }
+    return true;
   }
 
-  private int readProgress() throws IOException {
-    try {
-      return Integer.parseInt(Files.readString(progress));
-    } catch (NoSuchFileException _) {
-      return 0;
-    }
+  private static List<String> missing(int tenants, List<String> existing) {
+    Set<String> names = Set.copyOf(existing);
+    return IntStream.range(0, tenants)
+        .mapToObj(TenantLoader::name)
+        .filter(name -> !names.contains(name))
+        .toList();
   }
 
-  private void createTemplate() throws SQLException {
-    try (Sql admin = cluster.admin()) {
-      admin.execute("drop database if exists model");
-      for (int i = 0; i < BATCH; i++) {
-        admin.execute("drop database if exists " + name(i));
-      }
-      admin.execute("drop user if exists model");
-      admin.execute("create user model");
+  private void createTemplate(Sql admin) throws SQLException {
+    if (admin.texts("select datname from pg_database where datname = 'model'").isEmpty()) {
       admin.execute("create database model");
     }
-    StringBuilder script = new StringBuilder("grant create on schema public to model; set role model;");
-    for (int i = 0; i < tables; i++) {
-      script.append(TABLE.formatted(i, i == 0 ? "" : "references items" + i / 2));
-    }
-    try (Sql sql = cluster.adminIn("model")) {
-      sql.execute(script.toString());
+    if (admin.texts("select rolname from pg_roles where rolname = 'model'").isEmpty()) {
+      // One transaction, so the role exists exactly if the tables do.
+      StringBuilder script =
+          new StringBuilder(
+              "create role model; grant create on schema public to model; set role model;");
+      for (int i = 0; i < tables; i++) {
+        script.append(TABLE.formatted(i, i == 0 ? "" : "references items" + i / 2));
+      }
+      try (Sql sql = cluster.adminIn("model")) {
+        sql.execute("begin; " + script + " commit");
+      }
     }
   }
 
-  private String create(String name) throws SQLException {
-    try (Sql admin = cluster.admin()) {
-      admin.execute("drop database if exists " + name);
-      admin.execute("drop user if exists " + name);
-      admin.execute("create user " + name);
-      admin.execute("create database %s owner %s template model".formatted(name, name));
-    }
-    try (Sql sql = cluster.adminIn(name)) {
-      sql.execute("reassign owned by model to " + name);
-    }
-    return name;
+  private Callable<String> copy(String name) {
+    return () -> {
+      try (Sql admin = cluster.admin()) {
+        admin.execute("create database %s owner %s template model".formatted(name, name));
+      } catch (SQLException e) {
+        // The job of an interrupted load has finished it.
+        if (!DUPLICATE_DATABASE.equals(e.getSQLState())) {
+          throw e;
+        }
+      }
+      return name;
+    };
   }
 }
