@@ -1,5 +1,6 @@
 package io.halcyon.router.backup;
 
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.core.backup.MalformedRecordsException;
 import io.halcyon.core.backup.RecordReader;
 import io.halcyon.core.failure.Failure;
@@ -111,9 +112,11 @@ public final class TableRestores {
       return plan;
     }
     return answer(() -> {
-      var database =
-          DatabaseStorage.of(
-              storage.readSnapshotAt(plan.getAtTimestamp(), CatalogStore::load), name);
+      CatalogSnapshot catalog =
+          storage.readSnapshotAt(
+              plan.getAtTimestamp(),
+              then -> CatalogStore.load(storage, then, engine.cachedCatalog()));
+      var database = DatabaseStorage.of(catalog, name);
       return plan.toBuilder()
           .setDatabase(
               ExportedDatabase.newBuilder()

@@ -32,9 +32,9 @@ import java.util.stream.Collectors;
 final class RestoredDatabase {
   private final CatalogSnapshot saved;
   private final DatabaseDescriptor database;
-  private final UnaryOperator<Grant> restoredGrant;
   private final List<Descriptor> objects = new ArrayList<>();
-  private final Set<Integer> ids = new HashSet<>();
+  // By role id.
+  private final Map<Integer, List<Grant>> grants = new HashMap<>();
   private final Map<Integer, Integer> roles = new HashMap<>();
 
   /// @param saved scoped to the database
@@ -46,13 +46,16 @@ final class RestoredDatabase {
       UnaryOperator<Grant> restoredGrant) {
     this.saved = saved;
     this.database = database;
-    this.restoredGrant = restoredGrant;
     objects.add(database);
-    saved.all().stream()
-        .filter(each -> saved.databaseOf(each) == database.id())
-        .filter(included)
-        .forEach(objects::add);
-    objects.forEach(object -> ids.add(object.id()));
+    saved.lookups().ownObjects().stream().filter(included).forEach(objects::add);
+    for (Descriptor object : objects) {
+      for (RoleDescriptor role : saved.grantees(object.id())) {
+        Grant grant = restoredGrant.apply(role.grantOn(object.id()));
+        if (!grant.equals(Grant.none(role.id(), object.id()))) {
+          grants.computeIfAbsent(role.id(), _ -> new ArrayList<>()).add(grant);
+        }
+      }
+    }
   }
 
   /// @throws SqlError if the backup lacks the database, the name is taken in the cluster, or the
@@ -148,12 +151,7 @@ final class RestoredDatabase {
   }
 
   private List<Grant> grants(RoleDescriptor role) {
-    return role.objectsDifferingIn(role.withoutObjects()).stream()
-        .filter(ids::contains)
-        .map(role::grantOn)
-        .map(restoredGrant)
-        .filter(grant -> !grant.equals(Grant.none(grant.role(), grant.object())))
-        .toList();
+    return grants.getOrDefault(role.id(), List.of());
   }
 
   private List<DefaultPrivilege> defaults(RoleDescriptor role) {

@@ -26,6 +26,9 @@ final class CatalogEntry {
   /// The estimated memory of the object and its index entries, with a table packed.
   final int bytes;
 
+  /// The estimated memory of a table while it is decoded; 0 for an object that is never packed.
+  final int decodedBytes;
+
   private final Map<Integer, SqlType> types;
   private volatile @Nullable Descriptor decoded;
   private volatile @Nullable RelationDescriptor described;
@@ -56,8 +59,9 @@ final class CatalogEntry {
             ? PACKED_BYTES + size.packed()
             : size.decoded() * (object instanceof UserDefinedType ? 2 : 1);
     this.bytes = (int) Math.min(sum, Integer.MAX_VALUE);
+    this.decodedBytes = packable ? (int) Math.min(size.decoded(), Integer.MAX_VALUE) : 0;
     if (packable) {
-      DecodedTables.add(this, size.decoded());
+      DecodedTables.add(this);
     }
   }
 
@@ -103,7 +107,7 @@ final class CatalogEntry {
       }
       decoded = object;
     }
-    DecodedTables.add(this, new DescriptorSize(object).decoded());
+    DecodedTables.add(this);
     return object;
   }
 

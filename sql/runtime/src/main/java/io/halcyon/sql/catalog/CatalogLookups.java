@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog;
 
+import org.jspecify.annotations.Nullable;
 import io.halcyon.core.runtime.Lists;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -20,6 +21,11 @@ public final class CatalogLookups {
   /// Returns the objects of the catalog's database, without those that all databases share.
   public List<Descriptor> ownObjects() {
     return catalog.lookUp(Lookup.DATABASE, catalog.database().id());
+  }
+
+  /// Returns a role, database or tablespace; null for any other id, whose object stays packed.
+  public @Nullable Descriptor findShared(int id) {
+    return catalog.isShared(id) ? catalog.find(id) : null;
   }
 
   public List<TableDescriptor> tablesWithInvalidIndexes() {

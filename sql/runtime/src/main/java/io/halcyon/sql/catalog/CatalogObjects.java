@@ -205,7 +205,7 @@ final class CatalogObjects {
     for (int id : resized) {
       CatalogEntry old = before.entry(id);
       CatalogEntry now = entry(id);
-      usage = old == null ? usage : usage.plus(old, -before.bytesOf(id));
+      usage = old == null ? usage : usage.minus(old, before.bytesOf(id));
       usage = now == null ? usage : usage.plus(now, bytesOf(id));
     }
   }

@@ -200,6 +200,10 @@ public final class CatalogSnapshot {
     return entry != null && isVisible(entry);
   }
 
+  boolean isShared(int id) {
+    return objects.entry(id) instanceof CatalogEntry entry && entry.database == CLUSTER;
+  }
+
   public CatalogUsage usage() {
     return objects.usage();
   }

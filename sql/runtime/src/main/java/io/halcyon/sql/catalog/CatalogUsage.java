@@ -3,7 +3,6 @@ package io.halcyon.sql.catalog;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -15,10 +14,14 @@ public final class CatalogUsage {
   private static final int SET_BYTES = 48;
   private static final int ACL_ENTRY_BYTES = 40;
 
-  private final IdMap<Long> byHolder;
+  private record Held(long bytes, long decodedBytes) {
+    static final Held NOTHING = new Held(0, 0);
+  }
+
+  private final IdMap<Held> byHolder;
   private final long total;
 
-  private CatalogUsage(IdMap<Long> byHolder, long total) {
+  private CatalogUsage(IdMap<Held> byHolder, long total) {
     this.byHolder = byHolder;
     this.total = total;
   }
@@ -29,7 +32,16 @@ public final class CatalogUsage {
 
   /// @param holder the id of a database, role or tablespace
   public long bytesOf(int holder) {
-    return Objects.requireNonNullElse(byHolder.find(holder), 0L);
+    return heldBy(holder).bytes;
+  }
+
+  /// Returns what the tables of a database take while all of them are decoded.
+  public long decodedBytesOf(int database) {
+    return heldBy(database).decodedBytes;
+  }
+
+  private Held heldBy(int holder) {
+    return Objects.requireNonNullElse(byHolder.find(holder), Held.NOTHING);
   }
 
   /// Returns the holders that have more than in an earlier version.
@@ -42,15 +54,25 @@ public final class CatalogUsage {
   /// Returns the holder that has the most. Visits all.
   public int largestHolder() {
     return byHolder.entrySet().stream()
-        .max(Comparator.comparingLong(Map.Entry::getValue))
+        .max(Comparator.comparingLong(each -> each.getValue().bytes))
         .orElseThrow()
         .getKey();
   }
 
+  /// @param bytes those of the object with the grants on it
   CatalogUsage plus(CatalogEntry entry, long bytes) {
+    return plus(entry, bytes, entry.decodedBytes);
+  }
+
+  CatalogUsage minus(CatalogEntry entry, long bytes) {
+    return plus(entry, -bytes, -entry.decodedBytes);
+  }
+
+  private CatalogUsage plus(CatalogEntry entry, long bytes, long decodedBytes) {
     int holder = entry.database == CatalogSnapshot.CLUSTER ? entry.id : entry.database;
-    long sum = bytesOf(holder) + bytes;
-    return new CatalogUsage(byHolder.with(holder, sum == 0 ? null : sum), total + bytes);
+    Held old = heldBy(holder);
+    Held sum = new Held(old.bytes + bytes, old.decodedBytes + decodedBytes);
+    return new CatalogUsage(byHolder.with(holder, sum.bytes == 0 ? null : sum), total + bytes);
   }
 
   /// Returns the bytes of a grant; null if it is empty.

@@ -7,7 +7,7 @@ import java.util.Deque;
 import java.util.List;
 
 /// Bounds the memory of the decoded tables of all catalogs in this process, by packing those that
-/// were decoded first. A catalog within the bound never has a table packed. Thread-safe.
+/// were decoded first. Tables of past versions count until their turn comes. Thread-safe.
 final class DecodedTables {
   private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
 
@@ -19,19 +19,19 @@ final class DecodedTables {
   private static final class Decoded extends WeakReference<CatalogEntry> {
     private final long bytes;
 
-    Decoded(CatalogEntry entry, long bytes) {
+    Decoded(CatalogEntry entry) {
       super(entry);
-      this.bytes = bytes;
+      this.bytes = entry.decodedBytes;
     }
   }
 
   private DecodedTables() {}
 
   /// Counts a table that has been decoded, and packs others to make room.
-  static void add(CatalogEntry entry, long decodedBytes) {
+  static void add(CatalogEntry entry) {
     synchronized (QUEUE) {
-      QUEUE.add(new Decoded(entry, decodedBytes));
-      bytes += decodedBytes;
+      QUEUE.add(new Decoded(entry));
+      bytes += entry.decodedBytes;
     }
     shrinkTo(BYTES_MAX);
   }

@@ -57,9 +57,11 @@ public record Tablespaces(CatalogSnapshot catalog) {
 
   /// Returns the visible tables of a group, apart from temporary ones. Scans the catalog.
   public List<TableDescriptor> tablesIn(int group) {
-    return Lists.filter(
-        CatalogSnapshot.only(TableDescriptor.class, List.copyOf(catalog.all())),
-        table -> table.group() == group && !table.temporary());
+    return catalog.all().stream()
+        .filter(TableDescriptor.class::isInstance)
+        .map(TableDescriptor.class::cast)
+        .filter(table -> table.group() == group && !table.temporary())
+        .toList();
   }
 
   /// Returns the non-default placement groups of some relations, including their partitions and the

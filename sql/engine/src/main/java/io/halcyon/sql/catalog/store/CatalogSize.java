@@ -128,7 +128,22 @@ public record CatalogSize(long capacity) {
     }
   }
 
+  /// A query of the system tables, or `DROP DATABASE`, has all tables of a database decoded.
+  private void requireDecodable(int database, CatalogSnapshot before, CatalogSnapshot now) {
+    long decoded = now.usage().decodedBytesOf(database);
+    if (decoded > capacity / 2 && decoded > before.usage().decodedBytesOf(database)) {
+      throw tooLarge()
+          .withDetail(
+              "The definitions of the tables of %s would take %d bytes while in use; the limit is %d."
+                  .formatted(nameOf(database, now), decoded, capacity / 2))
+          .withHint(
+              "Drop unused tables, or increase the heap of all routers: the tables of one "
+                  + "database may use one twelfth of it.");
+    }
+  }
+
   private void requireShare(int holder, CatalogSnapshot before, CatalogSnapshot now) {
+    requireDecodable(holder, before, now);
     CatalogUsage usage = now.usage();
     long held = usage.bytesOf(holder);
     // Anyone who may create holders could otherwise empty the reserve with small ones.

@@ -100,8 +100,8 @@ final class Revocations {
     if (group.id() == PredefinedRole.READ_ALL_DATA.id
         || group.id() == PredefinedRole.WRITE_ALL_DATA.id) {
       allDataLost.add(member.id());
-      Lists.filter(
-              before.all(), each -> each instanceof Relation || each instanceof SchemaDescriptor)
+      before.all().stream()
+          .filter(each -> each instanceof Relation || each instanceof SchemaDescriptor)
           .forEach(each -> add(member, each.id(), true));
     }
   }

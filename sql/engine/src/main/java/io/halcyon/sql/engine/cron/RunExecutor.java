@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.cron;
 
+import io.halcyon.sql.catalog.Tablespaces;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -7,7 +8,6 @@ import io.halcyon.sql.catalog.CronObjects;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
-import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobProgress;
 import io.halcyon.sql.catalog.store.JobStore;
@@ -157,10 +157,9 @@ record RunExecutor(CatalogCache catalogs, RunSessions sessions, CronSession.Fact
   }
 
   private boolean hasPinnedTable(int database) {
-    CatalogSnapshot catalog = catalogs.current().whole();
-    return catalog.tablespaces().all().stream()
-        .flatMap(each -> catalog.tablespaces().tablesIn(each.group()).stream())
-        .anyMatch((TableDescriptor table) -> catalog.databaseOf(table) == database);
+    Tablespaces tablespaces = catalogs.current().in(database).tablespaces();
+    return tablespaces.all().stream()
+        .anyMatch(each -> !tablespaces.tablesIn(each.group()).isEmpty());
   }
 
   /// Stores the outcome and ends the job in one transaction. Does nothing if the extension has been

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.maintenance;
 
+import java.util.Collection;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
@@ -246,7 +247,7 @@ public final class SqlErasure {
   /// their removal, and one that is running may still have them.
   private void stripDroppedValues() {
     CatalogSnapshot catalog = retry.call(catalogs::current);
-    for (List<Descriptor> left = List.copyOf(catalog.all()); !left.isEmpty(); ) {
+    for (Collection<Descriptor> left = catalog.all(); !left.isEmpty(); ) {
       for (Descriptor each : left) {
         if (each instanceof TableDescriptor table
             && !table.partitioned()

@@ -1,5 +1,6 @@
 package io.halcyon.sql.pgcatalog.schema;
 
+import java.util.HashMap;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
@@ -41,10 +42,16 @@ final class DatabaseRows {
   }
 
   static void settings(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    Map<Integer, List<DatabaseDescriptor>> byRole = new HashMap<>();
+    for (DatabaseDescriptor database : catalog.databases()) {
+      for (int role : database.settings().keySet()) {
+        byRole.computeIfAbsent(role, _ -> new ArrayList<>()).add(database);
+      }
+    }
     for (RoleDescriptor role : catalog.roles()) {
       settings(rows, 0, role, role.settings());
-      catalog
-          .databases()
+      byRole
+          .getOrDefault(role.id(), List.of())
           .forEach(database -> settings(rows, database.id(), role, database.settingsOf(role)));
     }
   }

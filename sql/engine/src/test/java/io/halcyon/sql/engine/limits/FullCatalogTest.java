@@ -1,5 +1,7 @@
 package io.halcyon.sql.engine.limits;
 
+import java.util.stream.IntStream;
+import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -43,6 +45,7 @@ public class FullCatalogTest {
   }
 
   private void run() {
+    theTablesOfOneDatabaseFitDecoded();
     for (String name : List.of("hog", "small")) {
       admin.run("create user %s createdb".formatted(name));
       admin.run("create database %s owner %s".formatted(name, name));
@@ -77,6 +80,22 @@ public class FullCatalogTest {
         sql.run(statement.apply(i));
       }
     });
+  }
+
+  /// Columns with short names take far more decoded than packed.
+  private void theTablesOfOneDatabaseFitDecoded() {
+    admin.run("create database wide");
+    EngineRunner wide = admin.in("wide");
+    String columns =
+        IntStream.range(0, 1_500).mapToObj("c%d int"::formatted).collect(Collectors.joining(","));
+
+    SqlError error = repeatUntilRefused(wide, i -> "create table t%d (%s)".formatted(i, columns));
+
+    assertThat(error.detail()).contains("the tables of database \"wide\"");
+    assertThat(wide.run("select count(*) > 50 from pg_tables where schemaname = 'public'"))
+        .containsExactly("t");
+    wide.run("create view other as select 1");
+    admin.run("drop database wide");
   }
 
   private static void oneTransactionAddsOnlyAPart(EngineRunner hog) {

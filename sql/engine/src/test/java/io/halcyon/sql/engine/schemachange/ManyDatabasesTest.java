@@ -42,10 +42,7 @@ class ManyDatabasesTest {
           "create database more owner extra",
           "drop database more",
           "drop user extra",
-          "select count(*) from t",
-          "select relname, relowner, relacl from pg_class",
-          "select count(*) from information_schema.columns",
-          "select count(*) from pg_tables");
+          "select count(*) from t");
 
   private final EngineRunner admin = new EngineRunner();
   private final InMemoryStorage storage = admin.storage;
@@ -64,9 +61,9 @@ class ManyDatabasesTest {
     }
   }
 
-  private Map<String, Long> objectsVisited(EngineRunner router) {
+  private Map<String, Long> objectsVisited(EngineRunner router, List<String> statements) {
     Map<String, Long> costs = new LinkedHashMap<>();
-    for (String statement : STATEMENTS) {
+    for (String statement : statements) {
       CatalogSnapshot catalog = router.engine.catalog();
       long before = catalog.objectsVisited();
       router.run(statement);
@@ -82,16 +79,40 @@ class ManyDatabasesTest {
   void aStatementVisitsNoOtherTenant() {
     addTenants(0, 2);
     EngineRunner router = admin.in("tenant0");
-    var _ = objectsVisited(router);
-    Map<String, Long> few = objectsVisited(router);
+    var _ = objectsVisited(router, STATEMENTS);
+    Map<String, Long> few = objectsVisited(router, STATEMENTS);
 
     addTenants(2, 22);
 
     SoftAssertions softly = new SoftAssertions();
-    objectsVisited(router)
+    objectsVisited(router, STATEMENTS)
         .forEach((statement, visited) ->
             softly.assertThat(visited).as(statement).isEqualTo(few.get(statement)));
     softly.assertAll();
+  }
+
+  /// These list the roles and databases, which all databases share, but no other tenant's objects.
+  @Test
+  void listingsAndCopiesVisitNoOtherTenantsTables() {
+    addTenants(0, 2);
+    EngineRunner router = admin.in("tenant0");
+    List<String> statements =
+        List.of(
+            "select relname, relowner, relacl from pg_class",
+            "select count(*) from information_schema.columns",
+            "select count(*) from pg_tables",
+            "select count(*) from pg_db_role_setting",
+            "create database copy template tenant0",
+            "drop database copy");
+    var _ = objectsVisited(router, statements);
+    Map<String, Long> few = objectsVisited(router, statements);
+
+    EngineRunner other = admin.in("tenant1").as("owner1");
+    for (int i = 0; i < 30; i++) {
+      other.run("create table more%d (id serial primary key)".formatted(i));
+    }
+
+    assertThat(objectsVisited(router, statements)).isEqualTo(few);
   }
 
   @Test
@@ -134,6 +155,7 @@ class ManyDatabasesTest {
     for (Descriptor object : refreshed.all()) {
       int id = object.id();
       assertThat(refreshed.usage().bytesOf(id)).isEqualTo(loaded.usage().bytesOf(id));
+      assertThat(refreshed.usage().decodedBytesOf(id)).isEqualTo(loaded.usage().decodedBytesOf(id));
       List<RoleDescriptor> scanned =
           refreshed.roles().stream()
               .filter(role -> !role.grantOn(id).equals(Grant.none(role.id(), id)))
