@@ -104,7 +104,7 @@ public final class StorageMeter {
     Map<Integer, Quota> byHolder = new HashMap<>(old.byHolder);
     List<StorageAccount> outdated = new ArrayList<>();
     for (int id : old.catalog.changedIds(whole)) {
-      Limits limits = Limits.of(whole.find(id));
+      Limits limits = Limits.of(whole.lookups().findShared(id));
       Quota known = byHolder.remove(id);
       if (limits.has(Limit.STORED_BYTES)) {
         StorageAccount account =
@@ -212,7 +212,7 @@ public final class StorageMeter {
     Map<Quota, Long> needed = new HashMap<>();
     if (hasLimits(whole)) {
       Map<Integer, Long> byOwner =
-          ofDatabase(whole, template, owners(whole), StorageAccount.PRECISE_BLOCKS);
+          ofDatabase(whole, template, StorageAccount.PRECISE_BLOCKS);
       long all = byOwner.values().stream().mapToLong(Long::longValue).sum();
       Limits own = Limits.of(created);
       if (all > own.get(Limit.STORED_BYTES)) {
@@ -254,14 +254,13 @@ public final class StorageMeter {
         CatalogSnapshot whole = catalog.whole();
         Map<Integer, Long> byDatabase = new HashMap<>();
         Map<Integer, Long> byOwner = new HashMap<>();
-        Map<Integer, Integer> owners = owners(whole);
         int blocks =
             Math.clamp(
                 TOTALS_BLOCKS / whole.databases().size(),
                 StorageAccount.ROUGH_BLOCKS,
                 StorageAccount.PRECISE_BLOCKS);
         for (DatabaseDescriptor database : whole.databases()) {
-          ofDatabase(whole, database.id(), owners, blocks)
+          ofDatabase(whole, database.id(), blocks)
               .forEach((owner, bytes) -> {
                 byDatabase.merge(database.id(), bytes, Long::sum);
                 byOwner.merge(owner, bytes, Long::sum);
@@ -281,20 +280,13 @@ public final class StorageMeter {
     }
   }
 
-  /// Returns the ids of the recorded owners, by object id.
-  private static Map<Integer, Integer> owners(CatalogSnapshot whole) {
-    Map<Integer, Integer> owners = new HashMap<>();
-    whole.roles().forEach(role -> role.owns().forEach(object -> owners.put(object, role.id())));
-    return owners;
-  }
-
   /// Returns the bytes in a database by owner. A database's tables are mostly on one shard, so this
   /// mostly costs one request for each owner.
   private Map<Integer, Long> ofDatabase(
-      CatalogSnapshot whole, int database, Map<Integer, Integer> owners, int blocks) {
+      CatalogSnapshot whole, int database, int blocks) {
     Map<Integer, List<byte[]>> prefixes = new HashMap<>();
     for (Descriptor object : ObjectCounts.objectsOf(whole, database)) {
-      int owner = owners.getOrDefault(object.id(), RoleDescriptor.FIRST.id());
+      int owner = whole.owner(object.id()).id();
       for (StoredRange range : StoredRange.of(object)) {
         prefixes.computeIfAbsent(owner, _ -> new ArrayList<>()).add(range.prefix());
       }
