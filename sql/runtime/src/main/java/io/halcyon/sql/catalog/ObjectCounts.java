@@ -51,8 +51,8 @@ public final class ObjectCounts {
     };
   }
 
-  /// Checks that a change takes no database or role above its limit, or further above it. A new
-  /// database is exempt, so that one which is above its limit can be restored.
+  /// Checks that a change takes no database or role above its limit, or further above it. A limit that
+  /// comes with the change does not count, so that a holder above its limit can be restored.
   ///
   /// @throws io.halcyon.sql.error.SqlError 53400
   public static void requireWithinLimits(CatalogSnapshot earlier, CatalogSnapshot later) {
@@ -60,7 +60,7 @@ public final class ObjectCounts {
     CatalogSnapshot after = later.whole();
     for (int holder : grown(before, after)) {
       Limits limits = Limits.of(after.find(holder));
-      if (limits.has(Limit.OBJECTS) && before.find(holder) != null) {
+      if (limits.has(Limit.OBJECTS) && Limits.of(before.find(holder)).has(Limit.OBJECTS)) {
         long count = of(after, holder);
         if (count > limits.get(Limit.OBJECTS) && count > of(before, holder)) {
           throw limits

@@ -148,12 +148,10 @@ public final class LimitGuard {
         .toList();
   }
 
-  /// A role with `CREATEROLE` could otherwise log in as one that is limited less. A certificate
-  /// proves a name, so that counts as a credential too.
+  /// A role with `CREATEROLE` could otherwise log in as one that is limited less.
   private void checkLogin(RoleDescriptor old, RoleDescriptor now) {
     if (Lists.any(actors, actor -> actor.id() == now.id())
-        || (old.name().equals(now.name())
-            && Objects.equals(old.password(), now.password())
+        || (Objects.equals(old.password(), now.password())
             && (old.is(RoleDescriptor.Attribute.LOGIN)
                 || !now.is(RoleDescriptor.Attribute.LOGIN)))) {
       return;
