@@ -33,9 +33,15 @@ class KeyGuardTest {
     return end.orTimeout(30, TimeUnit.SECONDS).join();
   }
 
+  /// Does what a router does once a second.
+  private void reloadRoles() {
+    var _ = roles.access.currentKeyPrivileges(Roles.ALICE);
+  }
+
   @Test
   void aNewRightCountsAtOnce() {
     roles.set("a/");
+    reloadRoles();
     assertThat(judged())
         .isEqualTo("Denied[detail=permission denied for keys: GRANT READ ON KEYS 'a/1' allows it]");
     roles.set("a", KeyRight.READ);
@@ -53,6 +59,7 @@ class KeyGuardTest {
   @Test
   void whoMakesTooManyRequestsHasToWait() {
     roles.limit(2);
+    reloadRoles();
     assertThat(guard.checkRateLimit()).isNull();
     assertThat(guard.checkRateLimit()).isNull();
     assertThat(guard.checkRateLimit())
