@@ -188,7 +188,8 @@ public final class Access {
         failed = new LoadFailure(e.failure(), began);
         throw e;
       }
-      if (meter instanceof StorageMeter limits) {
+      StorageMeter limits = meter;
+      if (limits != null) {
         var _ = limits.hasLimits(read);
       }
       boolean same = last != null && last.catalog() == read;
@@ -394,7 +395,8 @@ public final class Access {
 
   /// Returns the limits on a key-value caller's puts, by the cached roles. Never blocks.
   KeyQuotas keyQuotas(Tenant tenant) {
-    return meter instanceof StorageMeter limits ? limits.keyQuotasOf(tenant.role()) : KeyQuotas.NONE;
+    StorageMeter limits = meter;
+    return limits == null ? KeyQuotas.NONE : limits.keyQuotasOf(tenant.role());
   }
 
   /// Returns the audit and quota hook of a caller's session. Accesses to objects outside the

@@ -70,8 +70,8 @@ public final class KeyGuard {
   /// Returns the accesses of a request that the cached privileges do not allow, or all of them if
   /// it may pass a limit on stored bytes.
   ///
-  /// @param uses called only if auditing is on, or the caller's privileges are restricted, or it has
-  ///   such a limit
+  /// @param uses called only if auditing is on, or the caller's privileges are restricted, or it
+  ///   has such a limit
   public List<KeyAccess> findDenied(Supplier<List<KeyAccess>> uses) {
     if (accessControl == null) {
       return List.of();

@@ -51,8 +51,8 @@ public final class ObjectCounts {
     };
   }
 
-  /// Checks that a change takes no database or role above its limit, or further above it. A limit that
-  /// comes with the change does not count, so that a holder above its limit can be restored.
+  /// Checks that a change takes no database or role above its limit, or further above it. A limit
+  /// that comes with the change does not count, so that a holder above its limit can be restored.
   ///
   /// @throws io.halcyon.sql.error.SqlError 53400
   public static void requireWithinLimits(CatalogSnapshot earlier, CatalogSnapshot later) {

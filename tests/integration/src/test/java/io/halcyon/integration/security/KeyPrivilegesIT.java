@@ -175,13 +175,11 @@ class KeyPrivilegesIT {
       }
       member.put("own/1", value);
       assertThat(member.scan(Scan.prefix("team/"))).hasSize(10);
-      assertThat(sql.query("SELECT 1 FROM halcyon_limits WHERE used / 10240 = 10"))
-          .hasSize(1);
+      assertThat(sql.query("SELECT 1 FROM halcyon_limits WHERE used / 10240 = 10")).hasSize(1);
 
       member.delete("team/a0");
       Eventually.holds(
-          "there is room again",
-          () -> catchThrowable(() -> member.put("team/b", value)) == null);
+          "there is room again", () -> catchThrowable(() -> member.put("team/b", value)) == null);
     }
   }
 

@@ -40,15 +40,16 @@ public final class KeyQuotas {
     }
     List<Charged> all = new ArrayList<>();
     for (int holder : Memberships.closure(caller, catalog)) {
-      if (byHolder.get(holder) instanceof Quota quota) {
+      Quota quota = byHolder.get(holder);
+      if (quota != null) {
         all.add(new Charged(quota, prefixesOf(catalog, holder)));
       }
     }
     return new KeyQuotas(all);
   }
 
-  /// Returns the prefixes of the stored keys that a role may write, of which none covers another.
-  /// A database has none.
+  /// Returns the prefixes of the stored keys that a role may write, of which none covers another. A
+  /// database has none.
   static List<byte[]> prefixesOf(CatalogSnapshot catalog, int holder) {
     Set<String> granted = new TreeSet<>();
     for (int id : Memberships.closure(holder, catalog)) {

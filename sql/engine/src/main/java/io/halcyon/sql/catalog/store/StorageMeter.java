@@ -211,8 +211,7 @@ public final class StorageMeter {
       CatalogSnapshot whole, int template, DatabaseDescriptor created, int creator, Runnable copy) {
     Map<Quota, Long> needed = new HashMap<>();
     if (hasLimits(whole)) {
-      Map<Integer, Long> byOwner =
-          ofDatabase(whole, template, StorageAccount.PRECISE_BLOCKS);
+      Map<Integer, Long> byOwner = ofDatabase(whole, template, StorageAccount.PRECISE_BLOCKS);
       long all = byOwner.values().stream().mapToLong(Long::longValue).sum();
       Limits own = Limits.of(created);
       if (all > own.get(Limit.STORED_BYTES)) {
@@ -221,7 +220,8 @@ public final class StorageMeter {
       }
       byOwner.put(creator, all);
       byOwner.forEach((role, bytes) -> {
-        if (bytes > 0 && quotas.byHolder.get(role) instanceof Quota quota) {
+        Quota quota = quotas.byHolder.get(role);
+        if (bytes > 0 && quota != null) {
           needed.put(quota, bytes);
         }
       });
@@ -282,8 +282,7 @@ public final class StorageMeter {
 
   /// Returns the bytes in a database by owner. A database's tables are mostly on one shard, so this
   /// mostly costs one request for each owner.
-  private Map<Integer, Long> ofDatabase(
-      CatalogSnapshot whole, int database, int blocks) {
+  private Map<Integer, Long> ofDatabase(CatalogSnapshot whole, int database, int blocks) {
     Map<Integer, List<byte[]>> prefixes = new HashMap<>();
     for (Descriptor object : ObjectCounts.objectsOf(whole, database)) {
       int owner = whole.owner(object.id()).id();

@@ -94,7 +94,8 @@ class StorageLimitTest {
   @Test
   void anUpdateOfANumberCannotStoreTheDefaultsOfNewColumns() {
     goAboveTheLimit();
-    ann.run("ALTER TABLE t ADD n int DEFAULT 0, ADD w text DEFAULT '%s'".formatted("w".repeat(500)));
+    ann.run(
+        "ALTER TABLE t ADD n int DEFAULT 0, ADD w text DEFAULT '%s'".formatted("w".repeat(500)));
     refused(ann, "53400", "UPDATE t SET n = 1");
     refused(ann, "53400", "UPDATE t SET n = 1 WHERE id = 1");
   }
