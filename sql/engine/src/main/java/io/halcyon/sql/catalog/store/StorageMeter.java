@@ -14,16 +14,17 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.Storage;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Measures the bytes that databases and roles store, and has the accounts of those with a limit
-/// (docs/internals/tenant-limits.md). Thread-safe.
+/// (docs/reference/tenant-limits.md#stored-bytes). Thread-safe.
 public final class StorageMeter {
   /// The totals are reused for this many times as long as they took, and at least for a second.
   private static final int REUSE_FACTOR = 20;
@@ -39,11 +40,19 @@ public final class StorageMeter {
       return limits.get(Limit.STORED_BYTES);
     }
 
+    /// May block.
+    void requireRoom(long bytes) {
+      long room = bytesMax() - bytes - account.uncommitted.get();
+      if (account.estimate(bytesMax()) > room) {
+        long stored = account.exact();
+        if (stored > room) {
+          throw exceeded(stored, bytes);
+        }
+      }
+    }
+
     SqlError exceeded(long stored, long added) {
-      return limits
-          .exceeded(Limit.STORED_BYTES, "size of stored data")
-          .withDetail("It stores about %d bytes, and %d would be added.".formatted(stored, added))
-          .withHint("Delete rows, or truncate or drop tables. An administrator can raise the limit.");
+      return StorageMeter.exceeded(limits, stored, added);
     }
   }
 
@@ -51,13 +60,20 @@ public final class StorageMeter {
   ///
   /// @param byHolder by the id of a database or role
   /// @param byTable caches {@link #quotasOf}
+  /// @param byCaller caches {@link #keyQuotasOf}
   private record Quotas(
-      CatalogSnapshot catalog, Map<Integer, Quota> byHolder, Map<Integer, List<Quota>> byTable) {}
+      CatalogSnapshot catalog,
+      Map<Integer, Quota> byHolder,
+      Map<Integer, List<Quota>> byTable,
+      Map<Integer, KeyQuotas> byCaller) {
+    Quotas(CatalogSnapshot catalog, Map<Integer, Quota> byHolder) {
+      this(catalog, byHolder, new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
+    }
+  }
 
   private final Storage storage;
   private final PhysicalClock clock;
-  private volatile Quotas quotas =
-      new Quotas(new CatalogSnapshot(0, List.of()), Map.of(), new ConcurrentHashMap<>());
+  private volatile Quotas quotas = new Quotas(new CatalogSnapshot(0, List.of()), Map.of());
 
   // Guards the next two fields, and is held during a measurement.
   private final Object totalsLock = new Object();
@@ -88,7 +104,7 @@ public final class StorageMeter {
     Map<Integer, Quota> byHolder = new HashMap<>(old.byHolder);
     List<StorageAccount> outdated = new ArrayList<>();
     for (int id : old.catalog.changedIds(whole)) {
-      Limits limits = Limits.of(whole.find(id));
+      Limits limits = Limits.of(whole.lookups().findShared(id));
       Quota known = byHolder.remove(id);
       if (limits.has(Limit.STORED_BYTES)) {
         StorageAccount account =
@@ -101,7 +117,7 @@ public final class StorageMeter {
         }
       }
     }
-    quotas = new Quotas(whole, byHolder, new ConcurrentHashMap<>());
+    quotas = new Quotas(whole, byHolder);
     outdated.forEach(StorageAccount::invalidate);
   }
 
@@ -137,6 +153,54 @@ public final class StorageMeter {
         .toList();
   }
 
+  /// Returns the quotas for which a role's puts count, in the newest catalog that {@link
+  /// #hasLimits} has seen. Never blocks.
+  public KeyQuotas keyQuotasOf(int role) {
+    Quotas known = quotas;
+    return known.byHolder.isEmpty()
+        ? KeyQuotas.NONE
+        : known.byCaller.computeIfAbsent(
+            role, _ -> KeyQuotas.of(known.catalog, role, known.byHolder));
+  }
+
+  private static SqlError exceeded(Limits limits, long stored, long added) {
+    return limits
+        .exceeded(Limit.STORED_BYTES, "size of stored data")
+        .withDetail("It stores about %d bytes, and %d would be added.".formatted(stored, added))
+        .withHint("Delete rows, or truncate or drop tables. An administrator can raise the limit.");
+  }
+
+  /// Checks that restored tables, whose keys are loaded, fit into the limits of the existing
+  /// databases and roles that gain them. A restored database or role is exempt, so that a backup of
+  /// one that was above its limit can be restored. Blocks.
+  ///
+  /// @throws SqlError 53400
+  public static void requireRoomForRestored(
+      Storage storage, CatalogSnapshot before, CatalogSnapshot after, List<Integer> tables) {
+    CatalogSnapshot whole = after.whole();
+    Map<Integer, List<byte[]>> gained = new TreeMap<>();
+    for (int id : tables) {
+      Descriptor table = Objects.requireNonNull(whole.find(id));
+      for (int holder : List.of(whole.databaseOf(table), whole.owner(id).id())) {
+        gained
+            .computeIfAbsent(holder, _ -> new ArrayList<>())
+            .addAll(Lists.map(StoredRange.of(table), StoredRange::prefix));
+      }
+    }
+    gained.forEach((holder, prefixes) -> {
+      Limits limits = Limits.of(before.whole().find(holder));
+      if (limits.has(Limit.STORED_BYTES) && storage.isFinalized()) {
+        List<byte[]> old = new ArrayList<>(KeyQuotas.prefixesOf(before, holder));
+        StorageAccount.rangesOf(before, holder).forEach(range -> old.add(range.prefix()));
+        long stored = StorageAccount.liveBytes(storage, old, StorageAccount.PRECISE_BLOCKS);
+        long added = StorageAccount.liveBytes(storage, prefixes, StorageAccount.PRECISE_BLOCKS);
+        if (added > 0 && stored + added > limits.get(Limit.STORED_BYTES)) {
+          throw exceeded(limits, stored, added);
+        }
+      }
+    });
+  }
+
   /// Runs the copy of a database if there is room for it, and reserves that room meanwhile. The
   /// tables keep their owners, but all of them must also fit into the limit of the role that makes
   /// the copy. Blocks.
@@ -147,8 +211,7 @@ public final class StorageMeter {
       CatalogSnapshot whole, int template, DatabaseDescriptor created, int creator, Runnable copy) {
     Map<Quota, Long> needed = new HashMap<>();
     if (hasLimits(whole)) {
-      Map<Integer, Long> byOwner =
-          ofDatabase(whole, template, owners(whole), StorageAccount.PRECISE_BLOCKS);
+      Map<Integer, Long> byOwner = ofDatabase(whole, template, StorageAccount.PRECISE_BLOCKS);
       long all = byOwner.values().stream().mapToLong(Long::longValue).sum();
       Limits own = Limits.of(created);
       if (all > own.get(Limit.STORED_BYTES)) {
@@ -157,7 +220,8 @@ public final class StorageMeter {
       }
       byOwner.put(creator, all);
       byOwner.forEach((role, bytes) -> {
-        if (bytes > 0 && quotas.byHolder.get(role) instanceof Quota quota) {
+        Quota quota = quotas.byHolder.get(role);
+        if (bytes > 0 && quota != null) {
           needed.put(quota, bytes);
         }
       });
@@ -179,8 +243,8 @@ public final class StorageMeter {
     }
   }
 
-  /// Returns the sizes of all databases and owners. They are reused for a time that grows
-  /// with their cost. Blocks.
+  /// Returns the sizes of all databases and owners. They are reused for a time that grows with
+  /// their cost. Blocks.
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if a shard is unavailable
   public StoredBytes totals(CatalogSnapshot catalog) {
@@ -190,18 +254,23 @@ public final class StorageMeter {
         CatalogSnapshot whole = catalog.whole();
         Map<Integer, Long> byDatabase = new HashMap<>();
         Map<Integer, Long> byOwner = new HashMap<>();
-        Map<Integer, Integer> owners = owners(whole);
         int blocks =
             Math.clamp(
                 TOTALS_BLOCKS / whole.databases().size(),
                 StorageAccount.ROUGH_BLOCKS,
                 StorageAccount.PRECISE_BLOCKS);
         for (DatabaseDescriptor database : whole.databases()) {
-          ofDatabase(whole, database.id(), owners, blocks)
+          ofDatabase(whole, database.id(), blocks)
               .forEach((owner, bytes) -> {
                 byDatabase.merge(database.id(), bytes, Long::sum);
                 byOwner.merge(owner, bytes, Long::sum);
               });
+        }
+        for (RoleDescriptor role : whole.roles()) {
+          if (Limits.of(role).has(Limit.STORED_BYTES) && storage.isFinalized()) {
+            List<byte[]> keys = KeyQuotas.prefixesOf(whole, role.id());
+            byOwner.merge(role.id(), StorageAccount.liveBytes(storage, keys, blocks), Long::sum);
+          }
         }
         totals = new StoredBytes(byDatabase, byOwner);
         long now = clock.monotonicNanos();
@@ -211,20 +280,12 @@ public final class StorageMeter {
     }
   }
 
-  /// Returns the ids of the recorded owners, by object id.
-  private static Map<Integer, Integer> owners(CatalogSnapshot whole) {
-    Map<Integer, Integer> owners = new HashMap<>();
-    whole.roles().forEach(role -> role.owns().forEach(object -> owners.put(object, role.id())));
-    return owners;
-  }
-
   /// Returns the bytes in a database by owner. A database's tables are mostly on one shard, so this
   /// mostly costs one request for each owner.
-  private Map<Integer, Long> ofDatabase(
-      CatalogSnapshot whole, int database, Map<Integer, Integer> owners, int blocks) {
+  private Map<Integer, Long> ofDatabase(CatalogSnapshot whole, int database, int blocks) {
     Map<Integer, List<byte[]>> prefixes = new HashMap<>();
     for (Descriptor object : ObjectCounts.objectsOf(whole, database)) {
-      int owner = owners.getOrDefault(object.id(), RoleDescriptor.FIRST.id());
+      int owner = whole.owner(object.id()).id();
       for (StoredRange range : StoredRange.of(object)) {
         prefixes.computeIfAbsent(owner, _ -> new ArrayList<>()).add(range.prefix());
       }
@@ -234,7 +295,7 @@ public final class StorageMeter {
         byOwner.put(
             owner,
             storage.isFinalized()
-                ? Arrays.stream(storage.liveBytesOf(own, blocks)).sum()
+                ? StorageAccount.liveBytes(storage, own, blocks)
                 : storage.bytesOf(own)));
     return byOwner;
   }
