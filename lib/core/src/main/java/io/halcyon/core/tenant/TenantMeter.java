@@ -4,13 +4,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// The memory, or the temporary files, of one tenant on a router. Its bytes also count for its
-/// database and for its role, which may have quotas. Thread-safe and lock-free.
+/// database and for its role, which may have quotas. An administrator's do not, or its work in a
+/// database would use up the quota of that database's own roles. Thread-safe and lock-free.
 public final class TenantMeter {
   private final TenantAccount account;
   private final boolean spill;
   private final AtomicLong ofDatabase;
   private final AtomicLong ofRole;
   private final AtomicLong bytes = new AtomicLong();
+  // The part of `bytes` that it took as an administrator, which it may cease to be at any time.
+  private final AtomicLong exempt = new AtomicLong();
   private final AtomicLong peak = new AtomicLong();
 
   TenantMeter(TenantAccount account, boolean spill) {
@@ -56,6 +59,11 @@ public final class TenantMeter {
   ///
   /// @return null if they were added, otherwise that quota
   @Nullable Quota tryAdd(long count) {
+    if (account.quotas().administrator()) {
+      exempt.addAndGet(count);
+      addOwn(count);
+      return null;
+    }
     Quota exceeded = exceeded(ofDatabase.addAndGet(count), ofRole.addAndGet(count));
     if (exceeded == null) {
       addOwn(count);
@@ -80,9 +88,26 @@ public final class TenantMeter {
   }
 
   void add(long count) {
-    ofDatabase.addAndGet(count);
-    ofRole.addAndGet(count);
+    long counted = count - addExempt(count);
+    if (counted != 0) {
+      ofDatabase.addAndGet(counted);
+      ofRole.addAndGet(counted);
+    }
     addOwn(count);
+  }
+
+  /// Returns the part of a change that concerns no quota. Exempt bytes are released first.
+  private long addExempt(long count) {
+    if (count < 0) {
+      return exempt.get() == 0
+          ? 0
+          : Math.max(count, -exempt.getAndAccumulate(count, (a, b) -> Math.max(0, a + b)));
+    }
+    if (!account.quotas().administrator()) {
+      return 0;
+    }
+    exempt.addAndGet(count);
+    return count;
   }
 
   private void addOwn(long count) {

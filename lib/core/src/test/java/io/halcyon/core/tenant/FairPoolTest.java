@@ -2,6 +2,7 @@ package io.halcyon.core.tenant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.memory.MemoryPool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -110,6 +111,21 @@ class FairPoolTest {
     limitMemory(Quota.NONE, Quota.NONE);
     assertThat(fill(first)).isEqualTo(830);
     assertThat(first.exceededQuota()).isNull();
+  }
+
+  @Test
+  void whatAnAdministratorHoldsUsesNoQuotaEvenIfItsRoleChangesMeanwhile() {
+    MemoryPool changing = memory(1, 1).pool();
+    changing.forceReserve(30);
+    quotas = Quotas.ADMINISTRATOR;
+    version = version + 1;
+    assertThat(changing.tryReserve(200)).isTrue();
+    changing.forceReserve(200);
+    limitMemory(new Quota(100, "database"), Quota.NONE);
+
+    assertThat(fill(memory(1, 2))).isEqualTo(70);
+    changing.release(430);
+    assertThat(fill(memory(1, 2))).isEqualTo(30);
   }
 
   @Test
