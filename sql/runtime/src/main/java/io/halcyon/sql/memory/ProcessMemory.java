@@ -30,6 +30,9 @@ public final class ProcessMemory {
   /// A tenant that spills in place of a heavier one leaves the pool's limit divided by this.
   private static final int BORROW_DIVISOR = 40;
 
+  /// A cache outside the pools may take its tenant's limit on memory divided by this.
+  private static final int CACHE_DIVISOR = 4;
+
   private final FairPool rows;
   private final FairPool sessionState;
   private final FairPool cachedTables;
@@ -107,6 +110,13 @@ public final class ProcessMemory {
 
   public long statementBytesMax() {
     return statementBytesMax;
+  }
+
+  /// Returns how large a statement of the calling thread's tenant may let a cache grow that no pool
+  /// counts.
+  public long cacheBytesMax() {
+    return Math.min(
+        statementBytesMax, current().account().memory().quota().bytesMax() / CACHE_DIVISOR);
   }
 
   /// Makes a statement that holds rows a candidate for cancellation.

@@ -221,6 +221,13 @@ class TenantMemoryTest {
   }
 
   @Test
+  void aLimitAlsoBoundsCachesOutsideThePools() {
+    assertThat(process.cacheBytesMax()).isEqualTo(100 * MIB);
+    current = LIMITED;
+    assertThat(process.cacheBytesMax()).isEqualTo(2 * MIB);
+  }
+
+  @Test
   void optionalWorkLeavesHalfOfALimitOnTemporaryFiles() {
     SpillSpace space = space(LIMITED);
     space.reserve(3 * MIB);
