@@ -28,8 +28,8 @@ public record SqlConfig(
         long statementBytesMax,
     @Describe(
             "Memory limit for the rows of all statements; capped at a quarter of the heap. "
-                + "Beyond it, statements spill to disk if they can; otherwise the largest is "
-                + "canceled (53200).")
+                + "Beyond it, statements spill to disk if they can; otherwise the largest of the "
+                + "tenant that holds the most is canceled (53200).")
         long memoryBytesMax,
     @Describe(
             "Directory for spill files; by default the system's temporary directory. The "

@@ -16,9 +16,10 @@ import java.time.Duration;
 @Describe("Watches and change feeds.")
 public record WatchConfig(
     @Describe(
-            "Maximum concurrent watches. Waits for locks and observations each have the same bound.")
+            "Maximum concurrent watches; one role gets nine tenths. Waits for locks and "
+                + "observations each have the same bound.")
         int watchesMax,
-    @Describe("Maximum concurrent change feeds.") int feedsMax,
+    @Describe("Maximum concurrent change feeds; one role gets nine tenths.") int feedsMax,
     @Describe(
             "Bytes of events that one watch may buffer for a slow shard or client, plus one "
                 + "message per shard, together about 16 MiB at most. "
