@@ -289,9 +289,9 @@ class ShardWatchTest extends WatchFixture {
   }
 
   @Test
-  void tooManyWatchesAreRefused() throws IOException {
+  void oneTenantGetsNineTenthsOfTheWatches() throws IOException {
     try (TestShard shard = start(1)) {
-      for (int i = 0; i < 1_000; i++) {
+      for (int i = 0; i < 900; i++) {
         assertThat(watch(shard, 0).failure).isNull();
       }
       assertThat(watch(shard, 0).failure).isInstanceOf(Failure.Overloaded.class);

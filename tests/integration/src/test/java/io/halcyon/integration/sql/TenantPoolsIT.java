@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.config.ConfigLoader;
+import io.halcyon.core.tenant.TenantAccount;
+import io.halcyon.core.testing.Eventually;
+import io.halcyon.sql.engine.DistributedSqlEngine;
+import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.Jdbc;
@@ -14,6 +18,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -195,5 +200,93 @@ class TenantPoolsIT {
     fails(app, SORT, "53400", "temporary file size exceeds temp_file_limit (2048kB)");
     run(app, "RESET temp_file_limit");
     assertThat(Jdbc.rows(app, SORT, " ")).containsExactly("10000 10000");
+  }
+
+  @Test
+  void anAdministratorsWorkInADatabaseDoesNotUseUpItsLimit() throws SQLException {
+    Connection app = tenant("visited");
+    administer("ALTER DATABASE visited SET halcyon.max_memory = '2MB'");
+
+    run(connect("visited", "halcyon"), "CREATE TEMP TABLE report AS " + ROWS + " WHERE i <= 5000");
+
+    run(app, "CREATE TEMP TABLE mine AS " + ROWS + " WHERE i <= 500");
+    assertThat(firstColumn(app, "SELECT count(*) FROM mine")).containsExactly("500");
+  }
+
+  @Test
+  void withTheLowestLimitsATenantLoadsIndexesAndEmptiesATable() throws SQLException {
+    Connection app = tenant("tiny");
+    String keys = "SELECT md5((i %% %d)::text) FROM generate_series(1, 20000) i";
+    administer(
+        "ALTER DATABASE tiny SET halcyon.max_memory = '1MB'",
+        "ALTER DATABASE tiny SET temp_file_limit = 0");
+    run(app, "CREATE TABLE item (k text PRIMARY KEY)");
+
+    fails(app, "INSERT INTO item " + keys.formatted(19999), "23505", "item_pkey");
+    run(app, "INSERT INTO item " + keys.formatted(20000), "CREATE INDEX ON item (reverse(k))");
+    fails(app, "UPDATE item SET k = k || 'x'", "53400", "exceeds temp_file_limit (0) of database");
+    run(app, "DELETE FROM item WHERE k < '01'");
+
+    assertThat(firstColumn(app, "SELECT count(*) FROM item WHERE reverse(k) > '' AND length(k) = 32"))
+        .isEqualTo(firstColumn(app, "SELECT count(*) FROM (" + keys.formatted(20000) + ") r (k) WHERE k >= '01'"));
+    run(app, "TRUNCATE item");
+  }
+
+  @Test
+  void sessionsThatAreKilledCutOffOrFailLeaveNothingBehind() throws SQLException {
+    Connection owner = tenant("ended");
+    administer("ALTER DATABASE ended SET halcyon.max_memory = '16MB'");
+    run(owner, "CREATE TABLE item (i int PRIMARY KEY, t text)", "INSERT INTO item VALUES (0, '')");
+    List<Connection> sessions = new ArrayList<>();
+    for (int session = 0; session < 3; session++) {
+      sessions.add(connect("ended", "ended"));
+      run(
+          sessions.getLast(),
+          "CREATE TEMP TABLE mine AS " + ROWS + " WHERE i <= 200",
+          "PREPARE big AS SELECT 1 WHERE 1 IN (0" + ", 1".repeat(1000) + ")",
+          "BEGIN",
+          "INSERT INTO item SELECT i + %d, t FROM (%s) r WHERE i <= 2000 ON CONFLICT DO NOTHING"
+              .formatted(session * 10000, ROWS),
+          "SELECT pg_notify('c', t) FROM mine",
+          "DECLARE held CURSOR FOR " + ROWS + " ORDER BY t",
+          "FETCH 1 FROM held");
+    }
+    ProcessMemory memory = ((DistributedSqlEngine) cluster.router().sqlEngine()).memory();
+    TenantAccount account =
+        memory.accounts().all().stream().max(Comparator.comparingLong(each -> each.spill().bytes())).orElseThrow();
+    assertThat(List.of(account.memory().bytes(), account.spill().bytes())).allMatch(bytes -> bytes > 1 << 20);
+
+    String pid = firstColumn(sessions.get(0), "SELECT pg_backend_pid()").getFirst();
+    administer("SELECT pg_terminate_backend(" + pid + ")");
+    sessions.get(1).abort(Runnable::run);
+    Jdbc.failsWith("53200", () -> run(sessions.get(2), "SELECT array_agg(t || t) FROM (" + ROWS + ") r"));
+    run(sessions.get(2), "ROLLBACK");
+    assertThat(firstColumn(owner, "SELECT count(*) FROM item")).containsExactly("1");
+    for (Connection each : opened) {
+      each.close();
+    }
+    opened.clear();
+
+    Eventually.isEqualTo(
+        "the tenant's memory and all temporary files",
+        () -> List.of(account.memory().bytes(), account.spill().bytes(), memory.space().bytes()),
+        List.of(0L, 0L, 0L));
+  }
+
+  @Test
+  void aScheduledRunKeepsToTheLimitOfItsRole() throws SQLException {
+    Connection app = tenant("nightly");
+    administer("ALTER ROLE nightly SET halcyon.max_memory = '2MB'");
+    run(connect("nightly", "halcyon"), "CREATE EXTENSION pg_cron", "GRANT USAGE ON SCHEMA cron TO nightly");
+
+    run(app, "SELECT cron.schedule('big', '1 second', $$SELECT array_agg(t) FROM (" + ROWS + ") r$$)");
+
+    assertThat(
+            Eventually.matches(
+                "the end of a run",
+                () -> firstColumn(app, "SELECT return_message FROM cron.job_run_details WHERE end_time IS NOT NULL"),
+                messages -> !messages.isEmpty()))
+        .allMatch(message -> message.contains("exceeds halcyon.max_memory (2MB)"));
+    run(app, "SELECT cron.unschedule('big')");
   }
 }
