@@ -26,7 +26,12 @@ import org.jspecify.annotations.Nullable;
 /// @param messageBytes a message ends with the change in which it reaches this size
 /// @param watcher whose share of that bound it takes
 public record WatchedKeys(
-    List<Range> ranges, long epoch, boolean replaced, Purpose purpose, int messageBytes, Watcher watcher) {
+    List<Range> ranges,
+    long epoch,
+    boolean replaced,
+    Purpose purpose,
+    int messageBytes,
+    Watcher watcher) {
   /// The order in which changes are sent.
   static final Comparator<Change> ORDER =
       Comparator.comparingLong(Change::timestamp)

@@ -92,8 +92,8 @@ public final class Feeds implements AutoCloseable {
 
   /// Starts a feed on its own virtual thread.
   ///
-  /// @throws HalcyonException `Overloaded` if the caller may have no more feeds, `Unavailable` during
-  ///   shutdown
+  /// @throws HalcyonException `Overloaded` if the caller may have no more feeds, `Unavailable`
+  ///   during shutdown
   public Running open(FollowRequest request, ChangefeedSink sink, Caller caller) {
     if (closed) {
       throw new HalcyonException(CLOSED);

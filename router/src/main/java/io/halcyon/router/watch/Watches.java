@@ -91,7 +91,8 @@ public final class Watches implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    open.keySet().forEach(watch -> watch.end(new Failure.Unavailable("the router is shutting down")));
+    open.keySet()
+        .forEach(watch -> watch.end(new Failure.Unavailable("the router is shutting down")));
   }
 
   void ended(Watch watch) {

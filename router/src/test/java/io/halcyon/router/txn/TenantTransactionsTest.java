@@ -11,8 +11,8 @@ import io.halcyon.router.fake.TxnHarness;
 import io.halcyon.router.transact.TransactionsConfig;
 import io.halcyon.sql.statement.CurrentTenant;
 import io.halcyon.txn.coordinator.Coordinator;
-import io.halcyon.txn.coordinator.TxnCommand;
 import io.halcyon.txn.coordinator.Isolation;
+import io.halcyon.txn.coordinator.TxnCommand;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Value;
 import java.util.List;
@@ -100,7 +100,8 @@ class TenantTransactionsTest {
 
   @Test
   void aTenantWithManyKeysInSmallTransactionsIsBulkWorkForTheNodesUntilTheyEnd() {
-    List<TransactionDriver> heavy = IntStream.range(0, 9).mapToObj(_ -> write(HEAVY, 4000)).toList();
+    List<TransactionDriver> heavy =
+        IntStream.range(0, 9).mapToObj(_ -> write(HEAVY, 4000)).toList();
 
     assertThat(heavy).filteredOn(TransactionDriver::isBulk).containsExactly(heavy.getLast());
     assertThat(write(LIGHT, 4000).isBulk()).isFalse();

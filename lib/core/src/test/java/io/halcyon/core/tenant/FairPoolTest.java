@@ -13,7 +13,7 @@ class FairPoolTest {
   private final FairPool pool = new FairPool(1000);
   private final TenantAccounts accounts = new TenantAccounts();
   private final List<PoolShare> holders = new ArrayList<>();
-  private volatile long version;
+  private final AtomicLong version = new AtomicLong();
   private volatile Quotas quotas = Quotas.NONE;
 
   FairPoolTest() {
@@ -21,7 +21,7 @@ class FairPoolTest {
         new Quotas.Source() {
           @Override
           public long version() {
-            return version;
+            return version.get();
           }
 
           @Override
@@ -50,7 +50,7 @@ class FairPoolTest {
 
   private void limitMemory(Quota database, Quota role) {
     quotas = new Quotas(false, database, role, Quota.NONE, Quota.NONE);
-    version = version + 1;
+    version.incrementAndGet();
   }
 
   @Test
@@ -118,7 +118,7 @@ class FairPoolTest {
     MemoryPool changing = memory(1, 1).pool();
     changing.forceReserve(30);
     quotas = Quotas.ADMINISTRATOR;
-    version = version + 1;
+    version.incrementAndGet();
     assertThat(changing.tryReserve(200)).isTrue();
     changing.forceReserve(200);
     limitMemory(new Quota(100, "database"), Quota.NONE);

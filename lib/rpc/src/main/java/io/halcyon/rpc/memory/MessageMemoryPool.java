@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,9 +29,9 @@ import org.slf4j.LoggerFactory;
 /// | a new large request | while less than half is held, which leaves the rest for holders to finish |
 ///
 /// Each kind has its own queue. Holders are served in order, and new requests by the tenant that
-/// holds the least. When a request cannot be granted or the pool is over its
-/// limit, holders whose peer has stalled for five seconds are evicted, largest first, until stalled
-/// holders hold less than a quarter.
+/// holds the least. When a request cannot be granted or the pool is over its limit, holders whose
+/// peer has stalled for five seconds are evicted, largest first, until stalled holders hold less
+/// than a quarter.
 ///
 /// Thread-safe; never blocks. Callbacks run on the timer, outside the lock.
 public final class MessageMemoryPool {
@@ -239,15 +238,16 @@ public final class MessageMemoryPool {
 
   @GuardedBy("this")
   private void grant() {
-    grant(growing, () -> growing.iterator().next());
-    grant(small, () -> LightestFirst.of(small, holders));
-    grant(large, () -> LightestFirst.of(large, holders));
+    grant(growing, false);
+    grant(small, true);
+    grant(large, true);
   }
 
   @GuardedBy("this")
-  private void grant(Set<MessageReservation> queue, Supplier<MessageReservation> next) {
+  private void grant(Set<MessageReservation> queue, boolean byTenant) {
     while (!queue.isEmpty()) {
-      MessageReservation first = next.get();
+      MessageReservation first =
+          byTenant ? LightestFirst.of(queue, holders) : queue.iterator().next();
       long count = first.waits.stream().mapToLong(MessageReservation.Wait::bytes).sum();
       long shortfall = first.shortfall(count);
       if (shortfall > 0 && !admits(first, shortfall)) {

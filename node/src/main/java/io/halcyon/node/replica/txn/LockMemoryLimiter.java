@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// Limits the heap that the locks and intents of transactions use, over all shards that a node
 /// leads (docs/internals/admission-control.md#large-transactions). Only requests for many keys are
 /// rejected, so that small transactions proceed beside one that has used up the limit. Bulk work
-/// leaves a tenth to the rest: routers mark large transactions as such, and all of a tenant that holds
-/// many keys. Thread-safe.
+/// leaves a tenth to the rest: routers mark large transactions as such, and all of a tenant that
+/// holds many keys. Thread-safe.
 public final class LockMemoryLimiter {
   /// Smaller requests are always admitted. This is about a hundred short keys.
   private static final long SMALL_BYTES = 100 * LockTable.LOCK_BYTES;

@@ -5,8 +5,8 @@ import static io.halcyon.node.testing.Transactions.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.failure.Failure;
-import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.lock.LockMode;
+import io.halcyon.txn.participant.Request;
 import io.halcyon.txnwire.LoadClass;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

@@ -77,7 +77,9 @@ final class SpillingWrites {
     }
     Failure full = driver.reserve(bytes);
     long worthSpilling =
-        full instanceof Failure.TxnTooLarge ? LIMITED_SPILL_BYTES : spillBytes / EARLY_SPILL_DIVISOR;
+        full instanceof Failure.TxnTooLarge
+            ? LIMITED_SPILL_BYTES
+            : spillBytes / EARLY_SPILL_DIVISOR;
     if (full != null && spillBytes != Long.MAX_VALUE && unspilledBytes > worthSpilling) {
       spill();
       full = driver.reserve(bytes);

@@ -68,7 +68,8 @@ public final class SessionNotifications implements NotificationChannels, AutoClo
 
   /// @param database the id of the session's database
   /// @param memory holds a transaction's notifications, which may take as much as a statement
-  public SessionNotifications(Storage storage, NotificationFeed feed, int database, ProcessMemory memory) {
+  public SessionNotifications(
+      Storage storage, NotificationFeed feed, int database, ProcessMemory memory) {
     this.database = database;
     this.storage = storage;
     this.feed = feed;

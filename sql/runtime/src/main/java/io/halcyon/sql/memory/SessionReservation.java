@@ -60,7 +60,8 @@ public final class SessionReservation {
           .withDetail(
               ("Temporary tables and pending notifications of all sessions of this"
                       + " router may use %d bytes; this session's %s use %d. %s")
-                  .formatted(held.share().pool().bytesMax(), use.what, bytes(), FairShare.RESERVE_NOTE))
+                  .formatted(
+                      held.share().pool().bytesMax(), use.what, bytes(), FairShare.RESERVE_NOTE))
           .withHint(use.remedy + ", or increase the router's heap: they may use one eighth of it.");
     }
   }

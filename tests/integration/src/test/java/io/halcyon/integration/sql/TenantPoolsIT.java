@@ -101,7 +101,9 @@ class TenantPoolsIT {
     run(session, "CREATE TEMP TABLE fill (t text)");
     for (int rows = 1024; rows > 1; ) {
       try {
-        run(session, "INSERT INTO fill SELECT repeat('x', 1000) FROM generate_series(1, " + rows + ")");
+        run(
+            session,
+            "INSERT INTO fill SELECT repeat('x', 1000) FROM generate_series(1, " + rows + ")");
       } catch (SQLException full) {
         assertThat(full.getSQLState()).isEqualTo("53200");
         rows /= 2;
@@ -150,7 +152,11 @@ class TenantPoolsIT {
 
     assertThat(Jdbc.rows(app, SORT, " ")).containsExactly("10000 10000");
     run(app, "CREATE TABLE item (i int PRIMARY KEY, t text)", "INSERT INTO item VALUES (0, '')");
-    run(app, "INSERT INTO item " + ROWS, "UPDATE item SET t = t || 'x'", "CREATE INDEX ON item (t)");
+    run(
+        app,
+        "INSERT INTO item " + ROWS,
+        "UPDATE item SET t = t || 'x'",
+        "CREATE INDEX ON item (t)");
     assertThat(firstColumn(app, "SELECT count(*) FROM item a JOIN item b ON a.t || '' = b.t || ''"))
         .containsExactly("10001");
     fails(app, array, "53200", exceeds);
@@ -172,8 +178,15 @@ class TenantPoolsIT {
     fillTemporary(first);
 
     fails(second, temporary, "53200", exceeds);
-    fails(second, "PREPARE big AS SELECT 1 WHERE 1 IN (0" + ", 1".repeat(5000) + ")", "53200", exceeds);
-    run(second, "CREATE TABLE t (i int PRIMARY KEY)", "INSERT INTO t SELECT generate_series(1, 3000)");
+    fails(
+        second,
+        "PREPARE big AS SELECT 1 WHERE 1 IN (0" + ", 1".repeat(5000) + ")",
+        "53200",
+        exceeds);
+    run(
+        second,
+        "CREATE TABLE t (i int PRIMARY KEY)",
+        "INSERT INTO t SELECT generate_series(1, 3000)");
     run(second, "DELETE FROM t WHERE i > 10");
     assertThat(firstColumn(second, "SELECT i FROM t ORDER BY -i LIMIT 1")).containsExactly("10");
 
@@ -227,8 +240,11 @@ class TenantPoolsIT {
     fails(app, "UPDATE item SET k = k || 'x'", "53400", "exceeds temp_file_limit (0) of database");
     run(app, "DELETE FROM item WHERE k < '01'");
 
-    assertThat(firstColumn(app, "SELECT count(*) FROM item WHERE reverse(k) > '' AND length(k) = 32"))
-        .isEqualTo(firstColumn(app, "SELECT count(*) FROM (" + keys.formatted(20000) + ") r (k) WHERE k >= '01'"));
+    assertThat(
+            firstColumn(app, "SELECT count(*) FROM item WHERE reverse(k) > '' AND length(k) = 32"))
+        .isEqualTo(
+            firstColumn(
+                app, "SELECT count(*) FROM (" + keys.formatted(20000) + ") r (k) WHERE k >= '01'"));
     run(app, "TRUNCATE item");
   }
 
@@ -253,13 +269,17 @@ class TenantPoolsIT {
     }
     ProcessMemory memory = ((DistributedSqlEngine) cluster.router().sqlEngine()).memory();
     TenantAccount account =
-        memory.accounts().all().stream().max(Comparator.comparingLong(each -> each.spill().bytes())).orElseThrow();
-    assertThat(List.of(account.memory().bytes(), account.spill().bytes())).allMatch(bytes -> bytes > 1 << 20);
+        memory.accounts().all().stream()
+            .max(Comparator.comparingLong(each -> each.spill().bytes()))
+            .orElseThrow();
+    assertThat(List.of(account.memory().bytes(), account.spill().bytes()))
+        .allMatch(bytes -> bytes > 1 << 20);
 
     String pid = firstColumn(sessions.get(0), "SELECT pg_backend_pid()").getFirst();
     administer("SELECT pg_terminate_backend(" + pid + ")");
     sessions.get(1).abort(Runnable::run);
-    Jdbc.failsWith("53200", () -> run(sessions.get(2), "SELECT array_agg(t || t) FROM (" + ROWS + ") r"));
+    Jdbc.failsWith(
+        "53200", () -> run(sessions.get(2), "SELECT array_agg(t || t) FROM (" + ROWS + ") r"));
     run(sessions.get(2), "ROLLBACK");
     assertThat(firstColumn(owner, "SELECT count(*) FROM item")).containsExactly("1");
     for (Connection each : opened) {
@@ -277,14 +297,22 @@ class TenantPoolsIT {
   void aScheduledRunKeepsToTheLimitOfItsRole() throws SQLException {
     Connection app = tenant("nightly");
     administer("ALTER ROLE nightly SET halcyon.max_memory = '2MB'");
-    run(connect("nightly", "halcyon"), "CREATE EXTENSION pg_cron", "GRANT USAGE ON SCHEMA cron TO nightly");
+    run(
+        connect("nightly", "halcyon"),
+        "CREATE EXTENSION pg_cron",
+        "GRANT USAGE ON SCHEMA cron TO nightly");
 
-    run(app, "SELECT cron.schedule('big', '1 second', $$SELECT array_agg(t) FROM (" + ROWS + ") r$$)");
+    run(
+        app,
+        "SELECT cron.schedule('big', '1 second', $$SELECT array_agg(t) FROM (" + ROWS + ") r$$)");
 
     assertThat(
             Eventually.matches(
                 "the end of a run",
-                () -> firstColumn(app, "SELECT return_message FROM cron.job_run_details WHERE end_time IS NOT NULL"),
+                () ->
+                    firstColumn(
+                        app,
+                        "SELECT return_message FROM cron.job_run_details WHERE end_time IS NOT NULL"),
                 messages -> !messages.isEmpty()))
         .allMatch(message -> message.contains("exceeds halcyon.max_memory (2MB)"));
     run(app, "SELECT cron.unschedule('big')");

@@ -38,8 +38,7 @@ public final class TableLoad implements AutoCloseable {
         target ->
             new InsertLoad(storage.load(), new EntrySorter(memory), target.rows().all(), heartbeat);
     this.load = loads.apply(layout);
-    long hashBytes =
-        Math.min(memory.cacheBytesMax(), Runtime.getRuntime().maxMemory() / HEAP_PART);
+    long hashBytes = Math.min(memory.cacheBytesMax(), Runtime.getRuntime().maxMemory() / HEAP_PART);
     this.writes =
         new BulkLoadWrites(storage, load, (int) Math.min(1 << 29, hashBytes / HASH_BYTES));
     this.writers = target -> new TableWriter(writes, target, schema, context);
