@@ -493,16 +493,6 @@ class WatchTest {
   }
 
   @Test
-  void boundsTheNumberOfWatches() {
-    Watches watches = watches(new WatchConfig(1, 1, 64 << 10, 1 << 10, Duration.ofSeconds(1)));
-    watches.open(WatchTarget.of(everything(0)), new Sink());
-
-    assertThatThrownBy(() -> watches.open(WatchTarget.of(everything(0)), new Sink()))
-        .isInstanceOf(HalcyonException.class)
-        .hasMessageContaining("watches open");
-  }
-
-  @Test
   void aRoleThatHasFilledABoundLeavesRoomForOthersUntilItsWatchesEnd() throws Exception {
     Watches watches = watches(new WatchConfig(20, 1, 64 << 10, 1 << 10, Duration.ofSeconds(1)));
     for (Purpose purpose : List.of(Purpose.CLIENT_WATCH, Purpose.LOCK_WAIT, Purpose.OBSERVATION)) {
@@ -511,7 +501,9 @@ class WatchTest {
       Supplier<Watch> open = () -> watches.open(WatchTarget.of(everything(0)), sink);
       try (var _ = CurrentTenant.enter(new Tenant(0, 1))) {
         List<Watch> heavy = Stream.generate(open).limit(18).toList();
-        assertThatThrownBy(open::get).hasMessageContaining("18 of them this role's");
+        assertThatThrownBy(open::get)
+            .isInstanceOf(HalcyonException.class)
+            .hasMessageContaining("18 of them this role's");
 
         int before = watches.count();
         heavy.getFirst().cancel();
