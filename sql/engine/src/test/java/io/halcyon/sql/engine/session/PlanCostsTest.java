@@ -55,8 +55,9 @@ class PlanCostsTest {
   }
 
   private static long bytesOfPlan(long free) {
-    long size = 1 << 20;
-    PreparedMemory memory = new PreparedMemory(size + free);
+    // One tenant gets nine tenths of the pool.
+    long size = 900_000;
+    PreparedMemory memory = new PreparedMemory(1_000_000 + free);
     SqlSession session = new SessionRunner(memory, Map.of()).session();
     long before = memory.bytes();
     Prepared prepared =

@@ -133,12 +133,16 @@ class TemporaryTableTest {
 
   @Test
   void soDoTheirDefinitions() {
-    ProcessMemory memory =
-        new ProcessMemory(1 << 20, 1 << 20, new SpillSpace(SpillSpace.systemDirectory(), 0));
-    EngineRunner first = new EngineRunner(new InMemoryStorage(), memory);
-    EngineRunner second = new EngineRunner(new InMemoryStorage(), memory);
     String create =
         "create temporary table large (a text default '%s')".formatted("x".repeat(400_000));
+    SpillSpace none = new SpillSpace(SpillSpace.systemDirectory(), 0);
+    ProcessMemory ample = new ProcessMemory(1 << 30, 1 << 20, none);
+    new EngineRunner(new InMemoryStorage(), ample).run(create);
+    assertThat(ample.bytes()).isGreaterThan(400_000);
+    // Temporary tables may use half of the pool, which holds one such definition but not two.
+    ProcessMemory memory = new ProcessMemory(3 * ample.bytes(), 1 << 20, none);
+    EngineRunner first = new EngineRunner(new InMemoryStorage(), memory);
+    EngineRunner second = new EngineRunner(new InMemoryStorage(), memory);
     first.run(create);
     first.run("select 1 from large");
     assertThatThrownBy(() -> second.run(create))
