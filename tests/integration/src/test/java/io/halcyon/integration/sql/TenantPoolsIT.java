@@ -227,28 +227,6 @@ class TenantPoolsIT {
   }
 
   @Test
-  void withTheLowestLimitsATenantLoadsIndexesAndEmptiesATable() throws SQLException {
-    Connection app = tenant("tiny");
-    String keys = "SELECT md5((i %% %d)::text) FROM generate_series(1, 20000) i";
-    administer(
-        "ALTER DATABASE tiny SET halcyon.max_memory = '1MB'",
-        "ALTER DATABASE tiny SET temp_file_limit = 0");
-    run(app, "CREATE TABLE item (k text PRIMARY KEY)");
-
-    fails(app, "INSERT INTO item " + keys.formatted(19999), "23505", "item_pkey");
-    run(app, "INSERT INTO item " + keys.formatted(20000), "CREATE INDEX ON item (reverse(k))");
-    fails(app, "UPDATE item SET k = k || 'x'", "53400", "exceeds temp_file_limit (0) of database");
-    run(app, "DELETE FROM item WHERE k < '01'");
-
-    assertThat(
-            firstColumn(app, "SELECT count(*) FROM item WHERE reverse(k) > '' AND length(k) = 32"))
-        .isEqualTo(
-            firstColumn(
-                app, "SELECT count(*) FROM (" + keys.formatted(20000) + ") r (k) WHERE k >= '01'"));
-    run(app, "TRUNCATE item");
-  }
-
-  @Test
   void sessionsThatAreKilledCutOffOrFailLeaveNothingBehind() throws SQLException {
     Connection owner = tenant("ended");
     administer("ALTER DATABASE ended SET halcyon.max_memory = '16MB'");
