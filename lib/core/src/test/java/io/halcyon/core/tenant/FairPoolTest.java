@@ -2,6 +2,7 @@ package io.halcyon.core.tenant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.memory.MemoryPool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -12,7 +13,7 @@ class FairPoolTest {
   private final FairPool pool = new FairPool(1000);
   private final TenantAccounts accounts = new TenantAccounts();
   private final List<PoolShare> holders = new ArrayList<>();
-  private volatile long version;
+  private final AtomicLong version = new AtomicLong();
   private volatile Quotas quotas = Quotas.NONE;
 
   FairPoolTest() {
@@ -20,7 +21,7 @@ class FairPoolTest {
         new Quotas.Source() {
           @Override
           public long version() {
-            return version;
+            return version.get();
           }
 
           @Override
@@ -49,7 +50,7 @@ class FairPoolTest {
 
   private void limitMemory(Quota database, Quota role) {
     quotas = new Quotas(false, database, role, Quota.NONE, Quota.NONE);
-    version = version + 1;
+    version.incrementAndGet();
   }
 
   @Test
@@ -110,6 +111,21 @@ class FairPoolTest {
     limitMemory(Quota.NONE, Quota.NONE);
     assertThat(fill(first)).isEqualTo(830);
     assertThat(first.exceededQuota()).isNull();
+  }
+
+  @Test
+  void whatAnAdministratorHoldsUsesNoQuotaEvenIfItsRoleChangesMeanwhile() {
+    MemoryPool changing = memory(1, 1).pool();
+    changing.forceReserve(30);
+    quotas = Quotas.ADMINISTRATOR;
+    version.incrementAndGet();
+    assertThat(changing.tryReserve(200)).isTrue();
+    changing.forceReserve(200);
+    limitMemory(new Quota(100, "database"), Quota.NONE);
+
+    assertThat(fill(memory(1, 2))).isEqualTo(70);
+    changing.release(430);
+    assertThat(fill(memory(1, 2))).isEqualTo(30);
   }
 
   @Test
