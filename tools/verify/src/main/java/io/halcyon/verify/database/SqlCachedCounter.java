@@ -9,6 +9,7 @@ import io.halcyon.client.SqlSession;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A counter in a few indexed rows of a cached table, and in one row of a plain table that changes
 /// with them. A cached row holds `counter*ROWS + id`.
@@ -43,17 +44,31 @@ final class SqlCachedCounter implements BulkCounter {
   private static final List<String> LEVELS =
       List.of("READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE");
 
+  private final SqlClient home;
+  private final @Nullable String database;
   private final SqlClient sql;
   private final SqlSchema schema;
 
   /// The timeout lets an increment wait out the lease of a dead router.
-  SqlCachedCounter(SqlClient sql, SqlSchema schema) {
-    this.sql = sql.with(SqlOptions.DEFAULT.withStatementTimeout(Duration.ofSeconds(20)));
+  ///
+  /// @param number see {@link Tables#cachedCounter}
+  SqlCachedCounter(SqlClient sql, SqlSchema schema, int number) {
+    SqlOptions options = SqlOptions.DEFAULT.withStatementTimeout(Duration.ofSeconds(20));
+    this.home = sql.with(options);
+    this.database = number == 0 ? null : schema.cachedDatabase(number);
+    this.sql = database == null ? home : sql.with(options.in(database));
     this.schema = schema;
   }
 
   @Override
   public void create() {
+    if (database != null) {
+      String exists = "SELECT 1 FROM pg_database WHERE datname = $1";
+      if (translated(() -> home.query(exists, database)).isEmpty()) {
+        var _ = translated(() -> home.update("CREATE DATABASE " + database));
+      }
+      var _ = translated(() -> sql.update("CREATE SCHEMA IF NOT EXISTS " + schema.name()));
+    }
     CREATION.forEach(statement -> translated(() -> sql.update(schema.in(statement))));
   }
 

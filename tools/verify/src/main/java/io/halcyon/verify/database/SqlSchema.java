@@ -1,6 +1,7 @@
 package io.halcyon.verify.database;
 
 import io.halcyon.client.SqlClient;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -106,8 +107,19 @@ record SqlSchema(String name, TableLayout layout, Pairs pairs, @Nullable String 
             + layout.parameters(table, colocated));
   }
 
+  /// Returns the name of a further database for a {@link SqlCachedCounter}.
+  String cachedDatabase(int number) {
+    return "cached" + number + "_" + name;
+  }
+
   List<String> removal() {
-    String tables = "DROP SCHEMA IF EXISTS " + name + " CASCADE";
-    return pinned() ? List.of(tables, "DROP TABLESPACE IF EXISTS " + name) : List.of(tables);
+    List<String> statements = new ArrayList<>(List.of("DROP SCHEMA IF EXISTS " + name + " CASCADE"));
+    if (pinned()) {
+      statements.add("DROP TABLESPACE IF EXISTS " + name);
+    }
+    for (int number = 1; number < Tables.CACHED_DATABASES; number++) {
+      statements.add("DROP DATABASE IF EXISTS " + cachedDatabase(number) + " WITH (FORCE)");
+    }
+    return statements;
   }
 }

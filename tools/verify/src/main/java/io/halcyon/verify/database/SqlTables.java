@@ -125,8 +125,8 @@ final class SqlTables implements Tables {
   }
 
   @Override
-  public BulkCounter cachedCounter() {
-    return new SqlCachedCounter(sql, schema);
+  public BulkCounter cachedCounter(int database) {
+    return new SqlCachedCounter(sql, schema, database);
   }
 
   @Override

@@ -10,6 +10,9 @@ import java.util.function.Consumer;
 /// Every method may throw {@link io.halcyon.core.failure.HalcyonException}, whose failure indicates
 /// whether the operation may have taken effect, and {@link WrongAnswerException}.
 public interface Tables {
+  /// The number of databases that have a {@link #cachedCounter}.
+  int CACHED_DATABASES = 3;
+
   /// One row: `badge` is unique, `score` is indexed, and the team must exist.
   record Member(long id, long badge, long team, long score) {}
 
@@ -55,7 +58,9 @@ public interface Tables {
   BulkCounter staleCounter(Duration bound);
 
   /// Returns a counter of a few rows in a cached table.
-  BulkCounter cachedCounter();
+  ///
+  /// @param database below {@link #CACHED_DATABASES}; 0 is the session's own
+  BulkCounter cachedCounter(int database);
 
   /// @return whether the team was added, rather than rejected
   boolean addTeam(long team);

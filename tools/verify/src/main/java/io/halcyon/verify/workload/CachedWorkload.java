@@ -2,25 +2,38 @@ package io.halcyon.verify.workload;
 
 import io.halcyon.checker.transactions.Action;
 import io.halcyon.verify.database.BulkCounter;
+import io.halcyon.verify.database.Tables;
 import io.halcyon.verify.database.WrongAnswerException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 
 /// A read of a cached table sees one snapshot, with every increment that was acknowledged or read
-/// before it began. The increments are judged as those of a {@link MonotonicWorkload}.
+/// before it began. The increments are judged as those of a {@link MonotonicWorkload}. Several
+/// databases have such a table, so that routers hold the leases of some while others are fenced.
 final class CachedWorkload implements Workload {
-  private static final String COUNTER = MonotonicWorkload.COUNTERS.getFirst();
-
-  /// Routers read from their caches again two seconds after a write.
+  /// The time between the increments in the first database; the others take multiples. Routers read
+  /// from their caches again within three seconds of a write.
   private static final Duration PAUSE = Duration.ofSeconds(4);
 
   private static final int SCANS_PERCENT = 25;
 
   private final TxnLog log;
-  private final AtomicLong known = new AtomicLong();
-  // When the last increment began or ended.
-  private final AtomicLong incrementedNanos = new AtomicLong();
+  private final List<Counter> counters =
+      IntStream.range(0, Tables.CACHED_DATABASES).mapToObj(Counter::new).toList();
+
+  /// @param incrementedNanos when the last increment began or ended
+  private record Counter(int database, AtomicLong known, AtomicLong incrementedNanos) {
+    Counter(int database) {
+      this(database, new AtomicLong(), new AtomicLong());
+    }
+
+    BulkCounter of(Client client) {
+      return client.session().tables().cachedCounter(database);
+    }
+  }
 
   CachedWorkload(WorkloadContext context) {
     log = new TxnLog(context.operationsMax());
@@ -28,53 +41,62 @@ final class CachedWorkload implements Workload {
 
   @Override
   public List<Step> opening() {
-    return List.of(client -> OperationOutcome.of(counter(client)::create), this::increment);
+    List<Step> steps = new ArrayList<>();
+    for (Counter counter : counters) {
+      steps.add(client -> OperationOutcome.of(counter.of(client)::create));
+      steps.add(client -> increment(client, counter));
+    }
+    return steps;
   }
 
   @Override
   public OperationOutcome step(Client client) {
-    long last = incrementedNanos.get();
+    Counter counter = counters.get(client.random().nextInt(counters.size()));
+    long last = counter.incrementedNanos().get();
     long now = client.nowNanos();
-    return now - last > PAUSE.toNanos() && incrementedNanos.compareAndSet(last, now)
-        ? increment(client)
-        : log.tell(client, _ -> read(client));
+    return now - last > PAUSE.toNanos() * (counter.database() + 1)
+            && counter.incrementedNanos().compareAndSet(last, now)
+        ? increment(client, counter)
+        : log.tell(client, _ -> read(client, counter));
   }
 
-  private OperationOutcome increment(Client client) {
+  private OperationOutcome increment(Client client, Counter counter) {
+    String key = MonotonicWorkload.COUNTERS.get(counter.database());
     return log.write(
         client,
         null,
         writer -> {
-          long value = counter(writer).increment();
-          known.accumulateAndGet(value, Math::max);
-          incrementedNanos.set(writer.nowNanos());
+          long value = counter.of(writer).increment();
+          counter.known().accumulateAndGet(value, Math::max);
+          counter.incrementedNanos().set(writer.nowNanos());
           return List.of(
-              new Action.Write(COUNTER, value),
-              new Action.Append(MonotonicWorkload.givenOut(COUNTER), value));
+              new Action.Write(key, value),
+              new Action.Append(MonotonicWorkload.givenOut(key), value));
         });
   }
 
-  private void read(Client client) {
-    long due = known.get();
+  private static void read(Client client, Counter counter) {
+    long due = counter.known().get();
     long value =
         client.chance(SCANS_PERCENT)
-            ? counter(client).readAll()
-            : counter(client).readOne(client.random().nextInt(Integer.MAX_VALUE));
+            ? counter.of(client).readAll()
+            : counter.of(client).readOne(client.random().nextInt(Integer.MAX_VALUE));
     if (value < due) {
       throw new WrongAnswerException(
           "a read of a cached table returned %d, but %d was seen before it began"
               .formatted(value, due));
     }
-    known.accumulateAndGet(value, Math::max);
-  }
-
-  private static BulkCounter counter(Client client) {
-    return client.session().tables().cachedCounter();
+    counter.known().accumulateAndGet(value, Math::max);
   }
 
   @Override
   public List<Step> closing() {
-    return List.of(this::increment, client -> log.tell(client, _ -> read(client)));
+    List<Step> steps = new ArrayList<>();
+    for (Counter counter : counters) {
+      steps.add(client -> increment(client, counter));
+      steps.add(client -> log.tell(client, _ -> read(client, counter)));
+    }
+    return steps;
   }
 
   @Override

@@ -6,8 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A bulk counter of a few keys; an absent key is 0.
-record MemoryBulkCounter(Session session) implements BulkCounter {
-  private static final List<String> KEYS = List.of("bulk/0", "bulk/1", "bulk/2", "bulk/3");
+record MemoryBulkCounter(Session session, String name) implements BulkCounter {
+  private List<String> keys() {
+    return List.of(name + "/0", name + "/1", name + "/2", name + "/3");
+  }
 
   @Override
   public void create() {}
@@ -15,8 +17,8 @@ record MemoryBulkCounter(Session session) implements BulkCounter {
   @Override
   public long increment() {
     return session.transact(txn -> {
-      long next = value(txn.get(KEYS.getFirst())) + 1;
-      KEYS.forEach(key -> txn.put(key, Long.toString(next)));
+      long next = value(txn.get(keys().getFirst())) + 1;
+      keys().forEach(key -> txn.put(key, Long.toString(next)));
       return next;
     });
   }
@@ -25,12 +27,12 @@ record MemoryBulkCounter(Session session) implements BulkCounter {
   public long readAll() {
     // The lowest value, so that a partial increment shows as a counter that goes back.
     return session.transact(
-        txn -> KEYS.stream().mapToLong(key -> value(txn.get(key))).min().orElseThrow());
+        txn -> keys().stream().mapToLong(key -> value(txn.get(key))).min().orElseThrow());
   }
 
   @Override
   public long readOne(int choice) {
-    return value(session.get(KEYS.get(choice % KEYS.size())));
+    return value(session.get(keys().get(choice % keys().size())));
   }
 
   private static long value(@Nullable String text) {

@@ -71,7 +71,7 @@ final class MemoryTables implements Tables {
 
   @Override
   public BulkCounter bulkCounter() {
-    return new MemoryBulkCounter(new PaddedSession(session));
+    return new MemoryBulkCounter(new PaddedSession(session), "bulk");
   }
 
   @Override
@@ -85,8 +85,8 @@ final class MemoryTables implements Tables {
   }
 
   @Override
-  public BulkCounter cachedCounter() {
-    return bulkCounter();
+  public BulkCounter cachedCounter(int database) {
+    return new MemoryBulkCounter(new PaddedSession(session), "cached/" + database);
   }
 
   @Override
