@@ -25,8 +25,9 @@ public record SubscriptionReport(
     List<SubscribedTable> tables) {
   /// The services of a session that has access to the state of subscriptions.
   public interface Listing {
-    /// Returns the subscriptions of all databases. Only a superuser gets the texts of errors.
-    List<SubscriptionReport> subscriptions();
+    /// Returns the subscriptions of all databases in a catalog. Only a superuser gets the texts of
+    /// errors.
+    List<SubscriptionReport> subscriptions(CatalogSnapshot catalog);
   }
 
   /// What a subscription is doing.

@@ -109,16 +109,13 @@ record DistributedInspection(
   @Override
   public void resetSubscriptionStatistics(@Nullable Long oid) {
     statement.requirePresent("pg_stat_reset_subscription_stats");
-    SubscriptionStore.resetErrorCounts(
-        storage, statement.view().snapshot(), oid, clock.nowMicros());
+    SubscriptionStore.resetErrorCounts(storage, recentCatalog(), oid, clock.nowMicros());
   }
 
   @Override
-  public List<SubscriptionReport> subscriptions() {
+  public List<SubscriptionReport> subscriptions(CatalogSnapshot catalog) {
     return SubscriptionReport.all(
-        storage,
-        statement.view().snapshot(),
-        statement.privileges().isSuperuser() && !statement.readsPast());
+        storage, catalog, statement.privileges().isSuperuser() && !statement.readsPast());
   }
 
   @Override

@@ -54,6 +54,8 @@ record DdlRunner(
     CronExtension.scriptFor(statement, transaction.snapshot(), context, transaction.engineStorage())
         .forEach(part -> run(part, transaction, context));
     BooleanSupplier cancelled = current::isCancelled;
+    // Otherwise the changes in other databases since the lease would count as the statement's.
+    transaction.catalog().beginEdits();
     Applied applied =
         transaction
             .ddlLocks()

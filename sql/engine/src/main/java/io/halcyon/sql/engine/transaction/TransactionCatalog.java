@@ -228,8 +228,9 @@ public final class TransactionCatalog {
     return ddlStatements;
   }
 
-  /// Like {@link #beginDdl}, for edits that rest on no read of a table.
-  void beginEdits() {
+  /// Like {@link #beginDdl}, for edits that rest on no read of a table. Either may switch from the
+  /// lease's catalog to one that differs in other classes.
+  public void beginEdits() {
     if (!ddlStarted) {
       boolean unconfirmed = storage.isLeaseUnconfirmed();
       storage.rereadCatalogVersion();

@@ -239,9 +239,16 @@ public final class TransactionFactory {
     return new LockWaitTimeout(clock, () -> false, 0);
   }
 
-  /// Begins a read-write transaction outside any session. It has no temporary tables.
+  /// Begins a transaction for DDL outside any session. It has no temporary tables and no lease.
   public EngineTransaction beginInternal(int database, LockWaitTimeout timeout) {
-    var options = TransactionOptions.of(TransactionMode.DEFAULT, Scope.INTERNAL);
-    return begin(database, options, new TemporaryTables(memory), () -> timeout);
+    onUse.run();
+    TransactionMode mode = TransactionMode.DEFAULT;
+    return begin(
+        storage.beginForClient(mode),
+        database,
+        TransactionOptions.of(mode, Scope.INTERNAL),
+        new TemporaryTables(memory),
+        () -> timeout,
+        false);
   }
 }

@@ -52,7 +52,18 @@ final class AuditedSession implements AuditAndQuotaHook {
 
   /// @param requested the settings in the connection request
   AuditedSession(InMemoryStorage storage, String user, Map<String, String> requested) {
-    var engine = new DistributedSqlEngine(storage, EngineConfig.DEFAULT, SystemClock.INSTANCE);
+    this(
+        storage,
+        new DistributedSqlEngine(storage, EngineConfig.DEFAULT, SystemClock.INSTANCE),
+        user,
+        requested);
+  }
+
+  AuditedSession(
+      InMemoryStorage storage,
+      DistributedSqlEngine engine,
+      String user,
+      Map<String, String> requested) {
     var startup = SessionStartup.of(storage.readSnapshot(CatalogStore::load), "", user, false);
     int database = startup.database().id();
     session =

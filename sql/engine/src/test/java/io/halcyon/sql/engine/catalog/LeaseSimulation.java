@@ -50,7 +50,8 @@ final class LeaseSimulation {
   }
 
   private void injectFaultsAndRecover() {
-    shard.faultRate = pick(List.of(0.0, 0.01, 0.04, 0.1));
+    shard.faultRate = pick(List.of(0.0, 0.02, 0.1, 0.2));
+    shard.delayMaxMicros = pick(List.of(SimulatedShard.FAST_MICROS, 30_000, 200_000));
     finalized = random.nextInt(4) > 0;
     while (routers.size() < ROUTERS) {
       routers.add(startRouter());
@@ -64,6 +65,7 @@ final class LeaseSimulation {
       injectFault();
     }
     shard.faultRate = 0;
+    shard.delayMaxMicros = SimulatedShard.FAST_MICROS;
     busy = false;
     control.sleep(RECOVERY);
     requireLeasesAndDdl();

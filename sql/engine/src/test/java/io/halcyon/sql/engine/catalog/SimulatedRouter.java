@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A router with the production leases, fences and catalog cache. Its sessions use them as
+/// A router with the production leases and fences. Its sessions use them as
 /// transactions and DDL do, and tell the history what they rely on.
 final class SimulatedRouter {
   static final Duration LEASE = Duration.ofSeconds(6);
@@ -36,6 +36,7 @@ final class SimulatedRouter {
   private final LeaseSimulation simulation;
   private final RandomGenerator random;
   private final SimulatedShard shard;
+  // Not shared with the renewals, because the wait for its lock would stop the simulation.
   private final CatalogCache catalogs;
   private final SharedMetadataLocks locks = new SharedMetadataLocks(UNUSED);
 
@@ -55,7 +56,8 @@ final class SimulatedRouter {
     this.catalogs = new CatalogCache(connection.storage);
     var memory = new ProcessMemory(1 << 20, 1 << 20, new SpillSpace(SpillSpace.systemDirectory(), 0));
     var tables = new TableCache(UNUSED, memory, SystemClock.INSTANCE);
-    this.leases = new CatalogLeases(connection.storage, catalogs::layouts, tables, LEASE, host, host);
+    var leased = new CatalogCache(connection.storage);
+    this.leases = new CatalogLeases(connection.storage, leased::layouts, tables, LEASE, host, host);
   }
 
   /// Starts a thread that repeats an action, with pauses up to a limit.

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// of each range. A transaction commits as early as those allow, or at the present.
 final class SimulatedShard {
   private static final long START_MILLIS = 1_000_000;
-  private static final int DELAY_MAX_MICROS = 3_000;
+  static final int FAST_MICROS = 3_000;
   private static final int STALL_MAX_MILLIS = 1_500;
   private static final int LATE_MAX_MILLIS = 8_000;
 
@@ -37,6 +37,9 @@ final class SimulatedShard {
 
   /// The share of requests that stall, and also of those that fail.
   double faultRate;
+
+  /// The longest time of a message that does not stall.
+  int delayMaxMicros = FAST_MICROS;
 
   record Span(Bytes start, Bytes end) {
     Span(byte[] start, byte[] end) {
@@ -77,7 +80,7 @@ final class SimulatedShard {
     host.sleep(
         isFaulty()
             ? Duration.ofMillis(random.nextInt(STALL_MAX_MILLIS))
-            : Duration.ofNanos(1_000L * random.nextInt(1, DELAY_MAX_MICROS)));
+            : Duration.ofNanos(1_000L * random.nextInt(1, delayMaxMicros)));
   }
 
   private boolean isFaulty() {

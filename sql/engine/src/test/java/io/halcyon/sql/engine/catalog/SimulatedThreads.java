@@ -151,7 +151,7 @@ final class SimulatedThreads {
       work.run();
     } catch (Crash _) {
       // The thread ends with its host.
-    } catch (RuntimeException | AssertionError e) {
+    } catch (RuntimeException | Error e) {
       failure = failure == null ? e : failure;
       hosts.forEach(Host::crash);
     } finally {
