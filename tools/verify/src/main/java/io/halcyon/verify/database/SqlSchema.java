@@ -113,7 +113,8 @@ record SqlSchema(String name, TableLayout layout, Pairs pairs, @Nullable String 
   }
 
   List<String> removal() {
-    List<String> statements = new ArrayList<>(List.of("DROP SCHEMA IF EXISTS " + name + " CASCADE"));
+    List<String> statements =
+        new ArrayList<>(List.of("DROP SCHEMA IF EXISTS " + name + " CASCADE"));
     if (pinned()) {
       statements.add("DROP TABLESPACE IF EXISTS " + name);
     }

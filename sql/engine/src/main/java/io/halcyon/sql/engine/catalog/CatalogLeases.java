@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -209,15 +210,7 @@ public final class CatalogLeases {
   }
 
   private List<CatalogLease> leasesOf(DatabaseClasses classes) {
-    return classes
-        .numbers()
-        .boxed()
-        .<CatalogLease>mapMulti((number, found) -> {
-          if (current.get(number) instanceof CatalogLease lease) {
-            found.accept(lease);
-          }
-        })
-        .toList();
+    return classes.numbers().boxed().flatMap(each -> Stream.ofNullable(current.get(each))).toList();
   }
 
   /// Requests a renewal until it is granted or a term is about to expire.
@@ -357,7 +350,8 @@ public final class CatalogLeases {
                   : DatabaseClasses.changedBetween(last.newest().snapshot(), catalog));
     }
     for (int number : classes.numbers().toArray()) {
-      if (current.get(number) instanceof CatalogLease lease) {
+      CatalogLease lease = current.get(number);
+      if (lease != null) {
         lease.extend(granted);
       } else {
         current.set(number, new CatalogLease(number, granted));

@@ -62,7 +62,9 @@ final class SubscriptionRows {
   private static SystemTable.Source each(Filler filler) {
     return (catalog, session, rows) -> {
       if (session.services().inspection() instanceof SubscriptionReport.Listing listing) {
-        listing.subscriptions(catalog).forEach(report -> filler.add(report, catalog, session, rows));
+        listing
+            .subscriptions(catalog)
+            .forEach(report -> filler.add(report, catalog, session, rows));
       }
     };
   }

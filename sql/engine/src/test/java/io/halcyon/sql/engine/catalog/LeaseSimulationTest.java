@@ -37,26 +37,21 @@ class LeaseSimulationTest {
   }
 
   /// A change of the simulation may move a mutant to another seed, so the search goes on from the
-  /// known one.
+  /// known one. {@link LeaseRacesTest} has the other mutants.
   @ParameterizedTest
   @CsvSource({
-    "FENCE_TOO_SMALL, 0",
-    "RENEWS_FENCED_CLASS, 0",
+    "FENCE_TOO_SMALL, 7",
     "ROLE_FENCES_ONE_CLASS, 0",
-    "REUSES_FENCE_KEY, 0",
-    "LATE_LEASE_WRITE, 0",
-    "LATE_FENCE_WRITE, 0",
-    "COMMITS_AFTER_FENCE, 0",
-    "UNFENCES_AMBIGUOUS_COMMIT, 0",
-    "FORGETS_AMBIGUOUS_COMMIT, 0",
-    "UNTIMED_LEASE, 0",
-    "POLL_SKIPS_VERSION, 0"
+    "REUSES_FENCE_KEY, 51",
+    "COMMITS_AFTER_FENCE, 28",
+    "UNFENCES_AMBIGUOUS_COMMIT, 15",
+    "FORGETS_AMBIGUOUS_COMMIT, 9",
+    "UNTIMED_LEASE, 9",
+    "POLL_SKIPS_VERSION, 106"
   })
   void aMutantMissesAChange(LeaseMutation mutation, long known) {
-    var found =
-        LongStream.range(known, known + SEARCHED_SEEDS).filter(s -> misses(s, mutation)).findFirst();
-    System.out.println("MUTANT " + mutation + " " + found);
-    assertThat(found).isPresent();
+    assertThat(LongStream.range(known, known + SEARCHED_SEEDS).anyMatch(s -> misses(s, mutation)))
+        .isTrue();
   }
 
   private static boolean misses(long seed, LeaseMutation mutation) {
@@ -77,7 +72,8 @@ class LeaseSimulationTest {
     SimulatedStorage changing = routers.getFirst().connection;
     SimulatedStorage reading = routers.getLast().connection;
     Set<@Nullable CatalogLease> entered = new HashSet<>();
-    List<CatalogChanges.Kind> kinds = List.of(CatalogChanges.Kind.SCHEMA, CatalogChanges.Kind.GRANT);
+    List<CatalogChanges.Kind> kinds =
+        List.of(CatalogChanges.Kind.SCHEMA, CatalogChanges.Kind.GRANT);
     int seconds = 10;
 
     simulation.threads.run(
@@ -85,12 +81,16 @@ class LeaseSimulationTest {
         () -> {
           for (SimulatedRouter router : routers) {
             router.connection.finalized = true;
-            databases.forEach(database -> router.repeat(50, () -> {
-              CatalogLease lease = router.transact(database);
-              if (database != (int) databases.getFirst() && simulation.threads.now().toSeconds() >= 3) {
-                entered.add(lease);
-              }
-            }));
+            databases.forEach(database ->
+                router.repeat(
+                    50,
+                    () -> {
+                      CatalogLease lease = router.transact(database);
+                      if (database != (int) databases.getFirst()
+                          && simulation.threads.now().toSeconds() >= 3) {
+                        entered.add(lease);
+                      }
+                    }));
           }
           simulation.control.sleep(Duration.ofSeconds(3));
           changing.leaseWrites = 0;
@@ -100,7 +100,10 @@ class LeaseSimulationTest {
           }
         });
 
-    assertThat(entered).as("one lease for each router and database").doesNotContainNull().hasSize(4);
+    assertThat(entered)
+        .as("one lease for each router and database")
+        .doesNotContainNull()
+        .hasSize(4);
     assertThat(simulation.history.changes).hasSizeGreaterThan(100);
     assertThat(changing.otherCommits).isEqualTo(2 * simulation.history.changes.size());
     // Giving up the class takes one more, and a router may take it back between two fences.

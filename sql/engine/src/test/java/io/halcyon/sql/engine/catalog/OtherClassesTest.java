@@ -2,6 +2,7 @@ package io.halcyon.sql.engine.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.sql.engine.SessionRunner;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -84,12 +85,13 @@ class OtherClassesTest {
     assertThat(router.engine.catalog().whole().find(table)).isNull();
   }
 
+  /// A transaction in memory always has a timestamp, like one that has already read a table.
   @Test
-  void reportsShowTheOtherDatabaseAsItIs() {
+  void reportsShowTheOtherDatabaseAsOfTheLastRenewal() {
     String subscriptions = "select datname, subname from halcyon_subscriptions";
 
     router.fallBehind("create subscription s connection '' publication p with (connect = false)");
-    assertThat(sql.run(subscriptions)).containsExactly("busy,s");
+    Eventually.isEqualTo("the subscriptions", () -> sql.run(subscriptions), List.of("busy,s"));
 
     sql.run("select pg_stat_reset_subscription_stats(null)");
     assertThat(sql.run("select stats_reset is not null from pg_stat_subscription_stats"))
@@ -97,6 +99,8 @@ class OtherClassesTest {
 
     router.fallBehind("create table big as select generate_series(1, 100) n");
     String size = "select pg_database_size('busy')";
-    assertThat(sql.run(size)).isEqualTo(router.busy.run(size)).doesNotContain("0");
+    List<String> bytes = router.busy.run(size);
+    assertThat(bytes).doesNotContain("0");
+    Eventually.isEqualTo("the size", () -> sql.run(size), bytes);
   }
 }

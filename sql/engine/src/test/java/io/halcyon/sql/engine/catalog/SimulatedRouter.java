@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A router with the production leases and fences. Its sessions use them as
-/// transactions and DDL do, and tell the history what they rely on.
+/// A router with the production leases and fences. Its sessions use them as transactions and DDL
+/// do, and tell the history what they rely on.
 final class SimulatedRouter {
   static final Duration LEASE = Duration.ofSeconds(6);
   private static final Duration FENCE_RENEWAL = Duration.ofSeconds(3);
@@ -54,7 +54,8 @@ final class SimulatedRouter {
             () -> reusesIds ? firstId : random.nextLong());
     this.connection = new SimulatedStorage(shard, host, simulation.mutation);
     this.catalogs = new CatalogCache(connection.storage);
-    var memory = new ProcessMemory(1 << 20, 1 << 20, new SpillSpace(SpillSpace.systemDirectory(), 0));
+    var memory =
+        new ProcessMemory(1 << 20, 1 << 20, new SpillSpace(SpillSpace.systemDirectory(), 0));
     var tables = new TableCache(UNUSED, memory, SystemClock.INSTANCE);
     var leased = new CatalogCache(connection.storage);
     this.leases = new CatalogLeases(connection.storage, leased::layouts, tables, LEASE, host, host);
@@ -100,6 +101,19 @@ final class SimulatedRouter {
     } finally {
       lease.leave(locks);
     }
+  }
+
+  /// Starts a session that reads under its database's lease every few milliseconds.
+  void keepReading(int database) {
+    repeat(
+        20,
+        () -> {
+          CatalogLease lease = leases.enter(database);
+          if (lease != null) {
+            read(lease, database);
+            lease.leave(locks);
+          }
+        });
   }
 
   private void read(CatalogLease lease, int database) {
@@ -166,13 +180,8 @@ final class SimulatedRouter {
     boolean[] open = {true};
     var _ = host.start(() -> renewWhile(open, fence));
     try (fence) {
-      while (locksTables) {
-        fence.raiseAndAwaitLeases(Duration.ZERO);
-        if (random.nextBoolean()) {
-          break;
-        }
-        fence.remove();
-        sleepUpTo(100);
+      if (locksTables) {
+        lockWithBackoff(fence);
       }
       editAndCommit(fence, database, kind, locksTables);
     } finally {
@@ -180,7 +189,17 @@ final class SimulatedRouter {
     }
   }
 
-  private void editAndCommit(
+  private void lockWithBackoff(CatalogFence fence) {
+    fence.raiseAndAwaitLeases(Duration.ZERO);
+    while (!random.nextBoolean()) {
+      fence.remove();
+      sleepUpTo(100);
+      fence.raiseAndAwaitLeases(Duration.ZERO);
+    }
+  }
+
+  /// @param slow whether it may pause between its wait for the leases and its commit
+  void editAndCommit(
       CatalogFence fence, int database, CatalogChanges.Kind kind, boolean slow) {
     LeaseHistory.Change[] change = new LeaseHistory.Change[1];
     StorageTransaction transaction =

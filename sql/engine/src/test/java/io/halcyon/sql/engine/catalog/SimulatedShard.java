@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The catalog's shard and the network to it. It keeps all versions of its keys, and the last read
@@ -98,7 +99,8 @@ final class SimulatedShard {
   /// Sends a commit. It may be lost, lose its reply, or arrive after its sender has given up.
   void sendCommit(Host host, Runnable commit) {
     travel(host);
-    if (!isFaulty() && !isFaulty()) {
+    // Commits fail twice as often as reads stall.
+    if (IntStream.range(0, 2).noneMatch(_ -> isFaulty())) {
       commit.run();
       travel(host);
       return;
@@ -109,6 +111,12 @@ final class SimulatedShard {
       var _ = network.start(() -> commitLate(commit, Duration.ofMillis(lateMillis)));
     }
     travel(host);
+    throw new HalcyonException(new Failure.Ambiguous("a commit was not answered"));
+  }
+
+  /// Fails a commit at once, and lets it arrive after a delay.
+  void sendLateCommit(Runnable commit, Duration delay) {
+    var _ = network.start(() -> commitLate(commit, delay));
     throw new HalcyonException(new Failure.Ambiguous("a commit was not answered"));
   }
 

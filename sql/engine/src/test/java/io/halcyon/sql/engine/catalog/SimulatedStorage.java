@@ -23,10 +23,13 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +44,12 @@ final class SimulatedStorage {
 
   /// Whether the router has learned that the upgrade is finalized.
   boolean finalized;
+
+  /// By index, how long the next commit that writes there takes to leave the router.
+  final Map<CatalogIndex, Duration> stallNext = new EnumMap<>(CatalogIndex.class);
+
+  /// By index, how long after its ambiguous failure the next commit that writes there arrives.
+  final Map<CatalogIndex, Duration> loseNext = new EnumMap<>(CatalogIndex.class);
 
   int leaseWrites;
   int otherCommits;
@@ -182,7 +191,8 @@ final class SimulatedStorage {
     }
 
     private List<RangePart> scanAll(RangesRequest request) {
-      List<Span> spans = Lists.map(request.ranges(), each -> new Span(each.start(), each.toBefore()));
+      List<Span> spans =
+          Lists.map(request.ranges(), each -> new Span(each.start(), each.toBefore()));
       return Lists.map(
           read(spans, isolation == Isolation.SERIALIZABLE),
           found ->
@@ -197,6 +207,13 @@ final class SimulatedStorage {
           Lists.map(found, Map.Entry::getKey), Lists.map(found, Map.Entry::getValue), null);
     }
 
+    private Optional<Duration> take(Map<CatalogIndex, Duration> delays) {
+      return delays.keySet().stream()
+          .filter(index -> Lists.any(writes.keySet(), key -> isIn(index, key)))
+          .findFirst()
+          .map(delays::remove);
+    }
+
     private long commit(long notAfter) {
       if (Lists.any(writes.keySet(), key -> isIn(CatalogIndex.LEASES, key))) {
         leaseWrites++;
@@ -205,13 +222,15 @@ final class SimulatedStorage {
       }
       long bound = mutation == LeaseMutation.COMMITS_AFTER_FENCE ? Long.MAX_VALUE : notAfter;
       long[] at = {0};
+      Runnable commit =
+          () -> {
+            at[0] = shard.commit(writes, readAt, validated, bound);
+            onCommit.accept(at[0]);
+          };
+      take(stallNext).ifPresent(host::sleep);
+      take(loseNext).ifPresent(delay -> shard.sendLateCommit(commit, delay));
       try {
-        shard.sendCommit(
-            host,
-            () -> {
-              at[0] = shard.commit(writes, readAt, validated, bound);
-              onCommit.accept(at[0]);
-            });
+        shard.sendCommit(host, commit);
       } catch (HalcyonException e) {
         throw mutation == LeaseMutation.UNFENCES_AMBIGUOUS_COMMIT
                 && e.failure() instanceof Failure.Ambiguous

@@ -213,33 +213,26 @@ class LeaseClassesIT {
     }
   }
 
-  /// The lease of `quiet` stays at a version that lacks the new table.
+  /// The lease of `quiet` stays at a version that lacks the changes.
   @Test
-  void reportsAndDdlSeeTheChangesOfOtherDatabases() throws Exception {
-    try (Connection busy = connect(second, "busy", "none");
-        Connection quiet = connect(cluster.router(), "quiet", "none")) {
-      run(busy, "create role passing");
+  void reportsAndCopiesSeeTheChangesOfOtherDatabasesAtOnce() throws Exception {
+    try (Connection quiet = connect(cluster.router(), "quiet", "none")) {
+      run(quiet, "create database model");
       awaitLease(cluster.router(), quiet);
+      try (Connection model = connect(second, "model", "none")) {
+        run(model, "create subscription s connection '' publication p with (connect = false)");
+        assertThat(rows(quiet, "select datname from halcyon_subscriptions"))
+            .containsExactly("model");
+        run(model, "alter subscription s set (slot_name = none)", "drop subscription s");
+        assertThat(rows(quiet, "select datname from halcyon_subscriptions")).isEmpty();
+        run(model, "create table late (id int primary key); insert into late values (7)");
+      }
 
-      run(busy, "create table held (id int); alter table held owner to passing");
-      run(busy, "begin", "lock table held");
-      String held = rows(busy, "select 'held'::regclass::oid").getFirst();
-      run(busy, "rollback");
+      run(quiet, "create database copied template model");
 
-      assertThat(rows(quiet, "select count(*) from pg_class where oid = " + held))
-          .containsExactly("0");
-      failsWith("42P01", () -> run(quiet, "table held"));
-      run(quiet, "begin isolation level serializable");
-      assertThat(rows(quiet, "select 'item'::regclass::text")).containsExactly("item");
-      run(quiet, "commit");
-      failsWith("2BP01", () -> run(quiet, "drop role passing"));
-
-      awaitLease(cluster.router(), quiet);
-      String advice = "select relname from halcyon_index_advice where datname = 'busy'";
-      run(busy, "create table child (id int primary key, rate int references rate)");
-      assertThat(rows(quiet, advice)).isEqualTo(rows(busy, advice));
-      run(busy, "drop table held, child");
-      run(quiet, "drop role passing");
+      try (Connection copied = connect(second, "copied", "none")) {
+        assertThat(rows(copied, "table late")).containsExactly("7");
+      }
     }
   }
 
