@@ -111,18 +111,19 @@ class LeaseClassesIT {
   }
 
   private static void work(Connection quiet) throws SQLException {
+    int id = IDS.incrementAndGet();
     assertThat(rows(quiet, "select price from item where id = 1")).containsExactly("10");
     assertThat(rows(quiet, "select item from line where id = 1")).containsExactly("1");
-    run(quiet, "insert into line values (%d, 1)".formatted(IDS.incrementAndGet()));
-    run(quiet, "insert into tag values (%d)".formatted(IDS.get()));
-    run(quiet, "update line set n = n + 1 where id = 1");
+    run(quiet, "insert into line values (%d, 1)".formatted(id));
+    run(quiet, "insert into tag values (%d)".formatted(id));
+    run(quiet, "update line set n = n + 1 where id = " + id);
     failsWith("23505", () -> run(quiet, "insert into tag values (1)"));
     for (String level : List.of("read committed", "repeatable read", "serializable")) {
       run(
           quiet,
           "begin isolation level " + level,
           "select from line join item on item.id = item where line.id = 1",
-          "update line set n = n + 1 where id = " + IDS.get(),
+          "update line set n = n + 1 where id = " + id,
           "commit");
     }
   }
