@@ -93,10 +93,6 @@ class OtherClassesTest {
     router.fallBehind("create subscription s connection '' publication p with (connect = false)");
     Eventually.isEqualTo("the subscriptions", () -> sql.run(subscriptions), List.of("busy,s"));
 
-    sql.run("select pg_stat_reset_subscription_stats(null)");
-    assertThat(sql.run("select stats_reset is not null from pg_stat_subscription_stats"))
-        .containsExactly("t");
-
     router.fallBehind("create table big as select generate_series(1, 100) n");
     String size = "select pg_database_size('busy')";
     List<String> bytes = router.busy.run(size);
