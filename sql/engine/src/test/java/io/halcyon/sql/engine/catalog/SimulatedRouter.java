@@ -199,8 +199,7 @@ final class SimulatedRouter {
   }
 
   /// @param slow whether it may pause between its wait for the leases and its commit
-  void editAndCommit(
-      CatalogFence fence, int database, CatalogChanges.Kind kind, boolean slow) {
+  void editAndCommit(CatalogFence fence, int database, CatalogChanges.Kind kind, boolean slow) {
     LeaseHistory.Change[] change = new LeaseHistory.Change[1];
     StorageTransaction transaction =
         connection.beginChange(at ->
