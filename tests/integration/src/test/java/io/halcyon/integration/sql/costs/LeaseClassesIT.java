@@ -185,7 +185,8 @@ class LeaseClassesIT {
       Future<?> loop =
           threads.submit(() -> {
             while (!over.get()) {
-              run(busy, DDL.toArray(String[]::new));
+              assertThat(catalogRequests(second, () -> run(busy, DDL.toArray(String[]::new))))
+                  .isNotEmpty();
               ofLocal.addAll(catalogRequests(second, () -> work(local)));
               rounds.incrementAndGet();
             }
