@@ -3,6 +3,8 @@ package io.halcyon.sql.engine.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.testing.Eventually;
+import io.halcyon.sql.catalog.store.SubscriptionProgress;
+import io.halcyon.sql.catalog.store.SubscriptionStore;
 import io.halcyon.sql.engine.SessionRunner;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -92,6 +94,14 @@ class OtherClassesTest {
 
     router.fallBehind("create subscription s connection '' publication p with (connect = false)");
     Eventually.isEqualTo("the subscriptions", () -> sql.run(subscriptions), List.of("busy,s"));
+
+    int id = Integer.parseInt(sql.run("select oid from pg_subscription").getFirst());
+    var failing = SubscriptionProgress.NONE.with(new SubscriptionProgress.Errors(null, 3, 0, 0));
+    router.storage.update(transaction -> SubscriptionStore.putProgress(transaction, id, failing));
+    String errors = "select apply_error_count from pg_stat_subscription_stats";
+    assertThat(sql.run(errors)).containsExactly("3");
+    sql.run("select pg_stat_reset_subscription_stats(null)");
+    assertThat(sql.run(errors)).containsExactly("0");
 
     router.fallBehind("create table big as select generate_series(1, 100) n");
     String size = "select pg_database_size('busy')";

@@ -225,9 +225,6 @@ class LeaseClassesIT {
         run(model, "create subscription s connection '' publication p with (connect = false)");
         assertThat(rows(quiet, "select datname from halcyon_subscriptions"))
             .containsExactly("model");
-        run(quiet, "select pg_stat_reset_subscription_stats(null)");
-        assertThat(rows(model, "select count(stats_reset) from pg_stat_subscription_stats"))
-            .containsExactly("1");
         run(model, "alter subscription s set (slot_name = none)", "drop subscription s");
         assertThat(rows(quiet, "select datname from halcyon_subscriptions")).isEmpty();
         run(model, "create table late (id int primary key); insert into late values (7)");
