@@ -1,5 +1,9 @@
 package io.halcyon.router.backup;
 
+import java.io.BufferedInputStream;
+import java.io.InputStream;
+import io.halcyon.sql.catalog.store.SavedRows;
+import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.core.backup.MalformedRecordsException;
 import io.halcyon.core.backup.RecordReader;
@@ -30,8 +34,6 @@ import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.zip.GZIPInputStream;
@@ -112,11 +114,8 @@ public final class TableRestores {
       return plan;
     }
     return answer(() -> {
-      CatalogSnapshot catalog =
-          storage.readSnapshotAt(
-              plan.getAtTimestamp(),
-              then -> CatalogStore.load(storage, then, engine.cachedCatalog()));
-      var database = DatabaseStorage.of(catalog, name);
+      var database =
+          DatabaseStorage.of(storage.readSnapshotAt(plan.getAtTimestamp(), this::catalogOf), name);
       return plan.toBuilder()
           .setDatabase(
               ExportedDatabase.newBuilder()
@@ -127,36 +126,31 @@ public final class TableRestores {
   }
 
   private TableRestore restore(SavedTables tables) {
-    List<SavedCatalog.Row> rows = new ArrayList<>();
-    RecordReader record = new RecordReader(catalog(tables));
-    while (record.next()) {
-      byte[] key = record.key();
-      if (!SavedCatalog.contains(key)) {
-        throw new MalformedRecordsException("a key that is not the catalog's");
-      }
-      if (!record.isDeletion()) {
-        rows.add(new SavedCatalog.Row(key, record.value()));
-      }
-    }
-    SavedCatalog saved = SavedCatalog.read(rows);
+    var scope = new RestoreScope(tables.getNamesList(), tables.getDatabase(), tables.getNewName());
+    SavedCatalog saved =
+        scope.read(new SavedRows(each -> forEachRow(tables, each), ValueLimit.BYTES_MAX));
     return new TableRestore(
-        tables.getIgnorePlacement() ? saved.withoutPlacement() : saved,
-        new RestoreScope(tables.getNamesList(), tables.getDatabase(), tables.getNewName()));
+        tables.getIgnorePlacement() ? saved.withoutPlacement() : saved, scope, this::catalogOf);
   }
 
-  private static byte[] catalog(SavedTables tables) {
-    if (!tables.getGzip()) {
-      return tables.getCatalog().toByteArray();
-    }
-    try (GZIPInputStream in = new GZIPInputStream(tables.getCatalog().newInput())) {
-      byte[] records = in.readNBytes((int) ValueLimit.BYTES_MAX);
-      if (in.read() >= 0) {
-        throw new HalcyonException(
-            new Failure.Invalid(
-                "the backup's catalog exceeds %d bytes: increase the heap of all routers"
-                    .formatted(records.length)));
+  /// Reads only what differs from the router's catalog.
+  private CatalogSnapshot catalogOf(StorageReads transaction) {
+    return CatalogStore.load(storage, transaction, engine.cachedCatalog());
+  }
+
+  private static void forEachRow(SavedTables tables, Consumer<SavedCatalog.Row> each) {
+    InputStream sent = tables.getCatalog().newInput();
+    try (InputStream in =
+        tables.getGzip() ? new BufferedInputStream(new GZIPInputStream(sent)) : sent) {
+      while (RecordReader.readFrom(in) instanceof RecordReader record) {
+        byte[] key = record.key();
+        if (!SavedCatalog.contains(key)) {
+          throw new MalformedRecordsException("a key that is not the catalog's");
+        }
+        if (!record.isDeletion()) {
+          each.accept(new SavedCatalog.Row(key, record.value()));
+        }
       }
-      return records;
     } catch (IOException e) {
       throw invalid("the backup's catalog is not valid gzip: " + e.getMessage(), e);
     }

@@ -1,5 +1,8 @@
 package io.halcyon.core.backup;
 
+import java.io.IOException;
+import java.io.InputStream;
+import org.jspecify.annotations.Nullable;
 import io.halcyon.core.key.StoredKey;
 import java.util.Arrays;
 
@@ -19,6 +22,23 @@ public final class RecordReader {
     this.buffer = buffer;
     this.next = offset;
     this.end = offset + length;
+  }
+
+  /// Reads one record from a stream, and returns a reader that is at it; null at the end.
+  ///
+  /// @throws MalformedRecordsException if what follows is no record
+  public static @Nullable RecordReader readFrom(InputStream in) throws IOException {
+    byte[] bytes = in.readNBytes(RecordWriter.HEADER_BYTES);
+    int length = bytes.length;
+    if (length == RecordWriter.HEADER_BYTES) {
+      RecordReader header = new RecordReader(bytes);
+      // `next` refuses the lengths that are cut here.
+      int value = Math.max(0, Math.min(header.valueLength(), StoredKey.VALUE_BYTES_MAX));
+      bytes = Arrays.copyOf(bytes, length + header.keyLength() + value);
+      length += in.readNBytes(bytes, length, bytes.length - length);
+    }
+    RecordReader record = new RecordReader(bytes, 0, length);
+    return record.next() ? record : null;
   }
 
   /// Moves to the next record, at first to the first one.

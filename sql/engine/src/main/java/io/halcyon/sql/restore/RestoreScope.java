@@ -1,5 +1,12 @@
 package io.halcyon.sql.restore;
 
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.store.SavedCatalog;
+import io.halcyon.sql.catalog.store.SavedRows;
+import java.util.Set;
+import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
@@ -23,6 +30,19 @@ public record RestoreScope(List<String> tables, String database, String newName)
 
   boolean isAll() {
     return tables.isEmpty() && database.isEmpty();
+  }
+
+  /// Reads the part of a backup's catalog that this restore needs.
+  public SavedCatalog read(SavedRows rows) {
+    return SavedCatalog.read(isAll() ? rows.all() : rows.ofDatabases(this::databasesIn));
+  }
+
+  private Set<Integer> databasesIn(CatalogSnapshot backup) {
+    return (database.isEmpty()
+            ? tables.stream().map(name -> backup.databaseNamedIn(QuotedName.parts(name)))
+            : Stream.ofNullable(backup.database(parts(database, 1).getFirst())))
+        .map(DatabaseDescriptor::id)
+        .collect(Collectors.toSet());
   }
 
   /// Splits a qualified name into its parts.

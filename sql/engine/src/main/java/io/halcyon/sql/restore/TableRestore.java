@@ -1,5 +1,7 @@
 package io.halcyon.sql.restore;
 
+import java.util.function.Function;
+import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.version.Finalization;
@@ -42,6 +44,7 @@ public final class TableRestore {
 
   private final SavedCatalog saved;
   private final RestoreScope scope;
+  private final Function<StorageReads, CatalogSnapshot> catalogs;
 
   /// @param names the table names, as written in SQL; empty to restore everything
   public TableRestore(SavedCatalog saved, List<String> names) {
@@ -49,13 +52,20 @@ public final class TableRestore {
   }
 
   public TableRestore(SavedCatalog saved, RestoreScope scope) {
+    this(saved, scope, CatalogStore::load);
+  }
+
+  /// @param catalogs reads the cluster's whole catalog as a transaction sees it
+  public TableRestore(
+      SavedCatalog saved, RestoreScope scope, Function<StorageReads, CatalogSnapshot> catalogs) {
+    this.catalogs = catalogs;
     this.saved = saved.withInvalidIndexes();
     this.scope = scope;
   }
 
   /// Returns notes for the user about what the restore omits or changes.
   public List<String> notes(Storage storage) {
-    CatalogSnapshot target = storage.readSnapshot(CatalogStore::load);
+    CatalogSnapshot target = storage.readSnapshot(catalogs::apply);
     SelectedObjects selected = selectObjects(target);
     List<Descriptor> objects = selected.objects();
     List<String> notes = new ArrayList<>();
@@ -86,7 +96,7 @@ public final class TableRestore {
     if (saved.needsFinalizedCluster()) {
       storage.requireFinalized("restoring a backup of cluster version " + Finalization.AFTER);
     }
-    CatalogSnapshot target = storage.readSnapshot(CatalogStore::load);
+    CatalogSnapshot target = storage.readSnapshot(catalogs::apply);
     List<Descriptor> objects = selectObjects(target).objects();
     return new RestoredPlacement(saved.snapshot(), target, objects, scope.isAll())
         .allocateShadowIds(storage, Renumbering.storageIdsOf(objects));
@@ -131,7 +141,7 @@ public final class TableRestore {
   /// @param storageIds the result of {@link #begin}
   /// @throws SqlError if an OID cannot keep its meaning
   public Loaded inspect(Storage storage, Map<Integer, Integer> storageIds) {
-    CatalogSnapshot target = storage.readSnapshot(CatalogStore::load);
+    CatalogSnapshot target = storage.readSnapshot(catalogs::apply);
     if (scope.isAll() || isFinished(target, storageIds)) {
       return new Loaded(storageIds, storage.clusterVersion(), null);
     }
@@ -169,7 +179,7 @@ public final class TableRestore {
   /// @throws SqlError if the tables can no longer be restored into the cluster
   public List<Integer> finish(LockingAccess transaction, Loaded loaded) {
     Map<Integer, Integer> storageIds = loaded.storageIds;
-    CatalogSnapshot current = CatalogStore.load(transaction);
+    CatalogSnapshot current = catalogs.apply(transaction);
     if (isFinished(current, storageIds)) {
       return List.of();
     }

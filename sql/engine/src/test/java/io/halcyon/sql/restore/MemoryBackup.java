@@ -1,5 +1,6 @@
 package io.halcyon.sql.restore;
 
+import io.halcyon.sql.catalog.store.SavedRows;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.catalog.store.SavedCatalog;
 import io.halcyon.sql.engine.InMemoryStorage;
@@ -10,8 +11,14 @@ import java.util.Map;
 /// The keys that a storage held at one moment, restored as the command does.
 final class MemoryBackup {
   private final List<SavedCatalog.Row> rows;
+  private final long catalogBytesMax;
 
   MemoryBackup(InMemoryStorage source) {
+    this(source, Long.MAX_VALUE);
+  }
+
+  MemoryBackup(InMemoryStorage source, long catalogBytesMax) {
+    this.catalogBytesMax = catalogBytesMax;
     rows =
         source.committed().entrySet().stream()
             .map(row -> new SavedCatalog.Row(row.getKey(), row.getValue()))
@@ -20,8 +27,9 @@ final class MemoryBackup {
 
   /// @return the notes for the user
   List<String> restore(RestoreScope scope, InMemoryStorage target) {
-    SavedCatalog saved =
-        SavedCatalog.read(rows.stream().filter(row -> SavedCatalog.contains(row.key())).toList());
+    List<SavedCatalog.Row> catalog =
+        rows.stream().filter(row -> SavedCatalog.contains(row.key())).toList();
+    SavedCatalog saved = scope.read(new SavedRows(catalog::forEach, catalogBytesMax));
     TableRestore restore = new TableRestore(saved, scope);
     Map<Integer, Integer> storageIds = restore.begin(target);
     List<String> notes = restore.notes(target);

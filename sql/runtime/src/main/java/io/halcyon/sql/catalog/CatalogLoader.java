@@ -22,11 +22,19 @@ public final class CatalogLoader {
 
   private final NavigableMap<Integer, byte[]> tables = new TreeMap<>();
 
+  /// Returns true only for the stored row of a table. Does not decode it.
+  public static boolean isTable(byte[] stored) {
+    return head(stored).lookingAt();
+  }
+
+  private static Matcher head(byte[] stored) {
+    return TABLE.matcher(
+        new String(stored, 0, Math.min(stored.length, HEAD_BYTES), StandardCharsets.US_ASCII));
+  }
+
   /// Takes a stored row if it recognizes a table. The caller decodes all others.
   public boolean addIfTable(byte[] stored) {
-    Matcher head =
-        TABLE.matcher(
-            new String(stored, 0, Math.min(stored.length, HEAD_BYTES), StandardCharsets.US_ASCII));
+    Matcher head = head(stored);
     if (!head.lookingAt()) {
       return false;
     }

@@ -20,6 +20,10 @@ import java.util.List;
 /// The files needed to restore one point in time: a chain of backups, and the log of later changes.
 /// Immutable.
 public final class RestorePoint {
+  /// {@link #catalog} holds it twice.
+  private static final long CATALOG_BYTES_MAX =
+      Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 4);
+
   private final Chain chain;
   private final LogReplay log;
 
@@ -151,14 +155,24 @@ public final class RestorePoint {
         record -> {
           if (CatalogKeys.contain(record)) {
             rows.put(record);
+            requireRoomFor(rows);
           }
         });
-    RecordWriter all = new RecordWriter(64 << 10);
+    RecordWriter all = new RecordWriter(Math.toIntExact(rows.bytes()));
     rows.drain(record -> {
       if (!record.isDeletion()) {
         all.copy(record);
       }
     });
     return Arrays.copyOf(all.buffer(), all.size());
+  }
+
+  private static void requireRoomFor(LatestRecords catalog) {
+    if (catalog.bytes() > CATALOG_BYTES_MAX) {
+      throw new BackupException(
+          ("the backup's catalog exceeds %d bytes: increase the heap of the halcyon command, or of"
+                  + " the routers if the restore is a job")
+              .formatted(CATALOG_BYTES_MAX));
+    }
   }
 }

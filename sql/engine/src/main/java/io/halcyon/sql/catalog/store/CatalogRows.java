@@ -99,13 +99,21 @@ final class CatalogRows {
     }
   }
 
-  /// @throws SqlError as {@link DescriptorCodec#parse}
-  void add(byte[] value) {
+  /// Returns null for the row of an object.
+  static @Nullable Grant grantOf(byte[] value) {
     for (Marks marks : List.of(FIRST, LATER)) {
       if (startsWith(value, marks.grant)) {
-        grants.add(DescriptorCodec.parse(value, marks.grant.length, Grant.class));
-        return;
+        return DescriptorCodec.parse(value, marks.grant.length, Grant.class);
       }
+    }
+    return null;
+  }
+
+  /// @throws SqlError as {@link DescriptorCodec#parse}
+  void add(byte[] value) {
+    if (grantOf(value) instanceof Grant grant) {
+      grants.add(grant);
+      return;
     }
     Descriptor object = DescriptorCodec.parse(value);
     if (object instanceof RoleDescriptor role && isSplit(value)) {

@@ -25,7 +25,15 @@ import java.util.Set;
 /// table belong to the source cluster and are ignored. Immutable.
 public final class SavedCatalog {
   /// A row of the catalog's table.
-  public record Row(byte[] key, byte[] value) {}
+  public record Row(byte[] key, byte[] value) {
+    boolean isObjectOrGrant() {
+      return index() == CatalogIndex.OBJECTS.number();
+    }
+
+    private int index() {
+      return (key[TABLE.length] & 0xFF) << 8 | (key[TABLE.length + 1] & 0xFF);
+    }
+  }
 
   private static final byte[] TABLE = Arrays.copyOf(CatalogIndex.OBJECTS.key().toBytes(), 5);
 
@@ -59,13 +67,11 @@ public final class SavedCatalog {
     int nextId = CatalogSnapshot.FIRST_USER_ID;
     Map<Integer, Integer> versions = new HashMap<>();
     for (Row row : rows) {
-      byte[] key = row.key();
-      int index = (key[TABLE.length] & 0xFF) << 8 | (key[TABLE.length + 1] & 0xFF);
-      if (index == CatalogIndex.OBJECTS.number()) {
+      if (row.isObjectOrGrant()) {
         objects.add(row.value());
         int version = DescriptorCodec.neededVersion(row.value());
         objectOf(row.value()).ifPresent(object -> versions.put(object.id(), version));
-      } else if (index == CatalogIndex.NEXT_ID.number()) {
+      } else if (row.index() == CatalogIndex.NEXT_ID.number()) {
         nextId = ByteBuffer.wrap(row.value()).getInt();
       }
     }
