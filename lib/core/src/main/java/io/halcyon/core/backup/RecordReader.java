@@ -1,10 +1,10 @@
 package io.halcyon.core.backup;
 
+import io.halcyon.core.key.StoredKey;
 import java.io.IOException;
 import java.io.InputStream;
-import org.jspecify.annotations.Nullable;
-import io.halcyon.core.key.StoredKey;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the records that a {@link RecordWriter} wrote, without copying them. Trusts nothing: what
 /// does not follow the layout is refused. Not thread-safe.

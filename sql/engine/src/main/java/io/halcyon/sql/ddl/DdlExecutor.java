@@ -1,7 +1,5 @@
 package io.halcyon.sql.ddl;
 
-import io.halcyon.sql.auth.privilege.PrivilegeChecker;
-import io.halcyon.sql.catalog.store.CatalogSize;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.ast.ObjectKind;
@@ -13,12 +11,14 @@ import io.halcyon.sql.ast.SubscriptionStatement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.auth.check.DdlPrivilegeChecker;
 import io.halcyon.sql.auth.check.LimitGuard;
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.auth.role.RoleChanges;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.PredefinedRole;
 import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.store.CatalogSize;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.alter.AlterTableExecutor;
@@ -133,7 +133,9 @@ public final class DdlExecutor {
     checkPrivilegesAndAssignOwners(statement, found);
     LimitGuard.check(found, transaction.edit(), editor.session(), editor.storage());
     boolean superuser = PrivilegeChecker.of(found, editor.session()).isSuperuser();
-    transaction.temporary().defined(CatalogSize.OF_HEAP.require(statement, found, transaction.edit(), superuser));
+    transaction
+        .temporary()
+        .defined(CatalogSize.OF_HEAP.require(statement, found, transaction.edit(), superuser));
     transaction.catalogChanged();
     List<DescriptorDiff> differences = DescriptorDiff.between(before, editor.snapshot());
     var _ = ReferenceRecorder.complete(editor.snapshot());

@@ -1,18 +1,18 @@
 package io.halcyon.sql.restore;
 
+import io.halcyon.core.failure.SqlState;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.store.SavedCatalog;
 import io.halcyon.sql.catalog.store.SavedRows;
-import java.util.Set;
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
-import io.halcyon.core.failure.SqlState;
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.text.scalar.StringText;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The scope of a restore: everything, some tables, or one database. Names are written as in SQL.
 ///

@@ -1,7 +1,5 @@
 package io.halcyon.sql.restore;
 
-import java.util.function.Function;
-import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.version.Finalization;
@@ -23,11 +21,13 @@ import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.reference.TextResolver;
 import io.halcyon.sql.storage.LockingAccess;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageReads;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package io.halcyon.sql.restore;
 
-import io.halcyon.sql.catalog.store.CatalogSize;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.auth.role.Owners;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -13,6 +12,7 @@ import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.catalog.store.CatalogEdit;
+import io.halcyon.sql.catalog.store.CatalogSize;
 import io.halcyon.sql.catalog.store.StatisticsStore;
 import io.halcyon.sql.storage.LockingAccess;
 import io.halcyon.sql.storage.Storage;

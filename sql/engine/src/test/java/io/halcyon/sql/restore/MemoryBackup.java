@@ -1,8 +1,8 @@
 package io.halcyon.sql.restore;
 
-import io.halcyon.sql.catalog.store.SavedRows;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.catalog.store.SavedCatalog;
+import io.halcyon.sql.catalog.store.SavedRows;
 import io.halcyon.sql.engine.InMemoryStorage;
 import java.nio.ByteBuffer;
 import java.util.List;

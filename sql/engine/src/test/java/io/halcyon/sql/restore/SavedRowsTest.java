@@ -47,9 +47,8 @@ class SavedRowsTest {
     MemoryBackup backup = backup();
 
     for (String database : List.of("", "large")) {
-      assertThatThrownBy(
-              () ->
-                  backup.restore(new RestoreScope(List.of(), database, ""), new InMemoryStorage()))
+      assertThatThrownBy(() ->
+              backup.restore(new RestoreScope(List.of(), database, ""), new InMemoryStorage()))
           .hasMessageContaining("the definitions to restore exceed 50000 bytes");
     }
   }

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// One version of one object in {@link CatalogObjects}. A table that {@link DecodedTables} evicts is
-/// kept as a {@link PackedTable}, and decoded on its next use. It keeps its identity for as long as
-/// anything refers to it. Thread-safe.
+/// One version of one object in {@link CatalogObjects}. A table that {@link DecodedTables} evicts
+/// is kept as a {@link PackedTable}, and decoded on its next use. It keeps its identity for as long
+/// as anything refers to it. Thread-safe.
 final class CatalogEntry {
   /// This object, and the header of a packed table with its weak reference.
   private static final int OWN_BYTES = 48;
@@ -23,6 +23,7 @@ final class CatalogEntry {
 
   final int id;
   final int database;
+
   /// The estimated memory of the object and its index entries, with a table packed.
   final int bytes;
 

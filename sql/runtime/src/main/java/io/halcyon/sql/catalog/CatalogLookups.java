@@ -1,6 +1,5 @@
 package io.halcyon.sql.catalog;
 
-import org.jspecify.annotations.Nullable;
 import io.halcyon.core.runtime.Lists;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -8,9 +7,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
-/// Finds the visible objects with a property through the catalog's indexes, so that the cost is that
-/// of the result. Lists are sorted by id. Immutable.
+/// Finds the visible objects with a property through the catalog's indexes, so that the cost is
+/// that of the result. Lists are sorted by id. Immutable.
 public final class CatalogLookups {
   private final CatalogSnapshot catalog;
 

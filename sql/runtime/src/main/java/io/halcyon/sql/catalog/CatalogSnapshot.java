@@ -93,14 +93,12 @@ public final class CatalogSnapshot {
     }
     scopes.putIfAbsent(scope, this);
     return scopes.computeIfAbsent(
-        database,
-        _ -> new CatalogSnapshot(version, objects, database, scopes, present));
+        database, _ -> new CatalogSnapshot(version, objects, database, scopes, present));
   }
 
   /// Returns this version for a read of the past, which the privileges of a later one limit too.
   public CatalogSnapshot asPastOf(CatalogSnapshot later) {
-    return new CatalogSnapshot(
-        version, objects, scope, new ConcurrentHashMap<>(), later);
+    return new CatalogSnapshot(version, objects, scope, new ConcurrentHashMap<>(), later);
   }
 
   /// Returns the later version of {@link #asPastOf}, in the same scope; null if there is none.
@@ -384,8 +382,8 @@ public final class CatalogSnapshot {
     return role.with(Grant.none(role.id(), object));
   }
 
-  /// Returns the roles that have a {@link Grant} on an object as its {@linkplain #grantee grantees},
-  /// by id.
+  /// Returns the roles that have a {@link Grant} on an object as its {@linkplain #grantee
+  /// grantees}, by id.
   public List<RoleDescriptor> grantees(int object) {
     SchemaDescriptor temporary = temporarySchemaOf(object);
     return temporary == null

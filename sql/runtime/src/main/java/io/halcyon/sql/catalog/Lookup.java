@@ -53,7 +53,8 @@ enum Lookup {
           object instanceof Relation
               ? List.of()
               : Lists.map(
- List.of(database, CatalogSnapshot.CLUSTER), within -> hash(within, object.getClass().getName()));
+                  List.of(database, CatalogSnapshot.CLUSTER),
+                  within -> hash(within, object.getClass().getName()));
       case NAME -> Lists.map(ObjectName.of(object), each -> hash(each.within(), each.name()));
       case UNQUALIFIED_NAME ->
           object instanceof UserDefinedType || object instanceof FunctionDescriptor

@@ -1,6 +1,5 @@
 package io.halcyon.sql.catalog;
 
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,7 +1,5 @@
 package io.halcyon.bench.databases;
 
-import java.util.function.IntConsumer;
-import java.io.PrintWriter;
 import io.halcyon.bench.cluster.Cluster;
 import io.halcyon.bench.cluster.Sql;
 import io.halcyon.bench.cluster.Waits;
@@ -10,6 +8,7 @@ import io.halcyon.bench.report.Quartiles;
 import io.halcyon.bench.report.Table;
 import io.halcyon.bench.report.Table.Column;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -205,7 +205,11 @@ public final class DatabasesCommand implements Callable<Integer> {
       row(table, each.getKey() + ", ms", before, after);
       met &= after <= ratioMax * before;
     }
-    row(table, "servers' CPU for all of these, ms", smallCpu * 1e3 / rounds, largeCpu * 1e3 / rounds);
+    row(
+        table,
+        "servers' CPU for all of these, ms",
+        smallCpu * 1e3 / rounds,
+        largeCpu * 1e3 / rounds);
     return met;
   }
 

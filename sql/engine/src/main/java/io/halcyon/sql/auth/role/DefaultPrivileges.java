@@ -1,6 +1,5 @@
 package io.halcyon.sql.auth.role;
 
-import java.util.stream.Stream;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.RoleSpec;
@@ -24,6 +23,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Executes `ALTER DEFAULT PRIVILEGES` and applies default privileges to new objects.
 public final class DefaultPrivileges {
@@ -136,7 +136,8 @@ public final class DefaultPrivileges {
 
   /// Returns whether any default privilege names the role, as grantee or as owner.
   static boolean referencesRole(RoleDescriptor role, CatalogSnapshot catalog) {
-    return Stream.concat(Stream.of(role), catalog.lookups().rolesWithDefaultsFrom(role.id()).stream())
+    return Stream.concat(
+            Stream.of(role), catalog.lookups().rolesWithDefaultsFrom(role.id()).stream())
         .anyMatch(grantee ->
             grantee.defaults().stream()
                 .filter(each -> each.holdsSomewhere(catalog))

@@ -178,7 +178,8 @@ record MembershipChanges(CatalogTransaction transaction, SessionContext session)
       CatalogSnapshot now = transaction.snapshot();
       List<RoleDescriptor> dependents =
           Lists.filter(
-              now.lookups().rolesIn(group.id()), each -> hasLostOption(each.grantorIn(group.id()), group, before, now));
+              now.lookups().rolesIn(group.id()),
+              each -> hasLostOption(each.grantorIn(group.id()), group, before, now));
       if (dependents.isEmpty()) {
         return;
       }

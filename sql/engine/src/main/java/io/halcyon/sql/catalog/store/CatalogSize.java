@@ -156,7 +156,8 @@ public record CatalogSize(long capacity) {
         "All definitions would take %d of %d bytes, of which %s would hold %d."
             .formatted(usage.totalBytes(), capacity, nameOf(holder, now), held);
     if (largest != holder) {
-      detail += " The most, %d, is held by %s.".formatted(usage.bytesOf(largest), nameOf(largest, now));
+      detail +=
+          " The most, %d, is held by %s.".formatted(usage.bytesOf(largest), nameOf(largest, now));
     }
     throw tooLarge()
         .withDetail(detail + " " + FairShare.RESERVE_NOTE)

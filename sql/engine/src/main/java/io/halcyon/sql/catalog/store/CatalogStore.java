@@ -1,10 +1,10 @@
 package io.halcyon.sql.catalog.store;
 
-import io.halcyon.sql.catalog.CatalogLoader;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
+import io.halcyon.sql.catalog.CatalogLoader;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -91,8 +91,8 @@ public final class CatalogStore {
     return refreshed == null ? load(transaction) : refreshed;
   }
 
-  /// Like {@link #load(Storage, StorageReads, CatalogSnapshot)}, but returns null instead of reading
-  /// the whole catalog.
+  /// Like {@link #load(Storage, StorageReads, CatalogSnapshot)}, but returns null instead of
+  /// reading the whole catalog.
   public static @Nullable CatalogSnapshot refreshed(
       Storage storage, StorageReads transaction, CatalogSnapshot known) {
     byte[] value = transaction.getValidated(versionKey());

@@ -237,7 +237,8 @@ final class Revocations {
       return false;
     }
     if (role.is(Attribute.SUPERUSER)) {
-      return !Lists.any(after.lookups().rolesIn(role.id()), member -> member.memberOf().contains(role.id()));
+      return !Lists.any(
+          after.lookups().rolesIn(role.id()), member -> member.memberOf().contains(role.id()));
     }
     RoleDescriptor owner = after.owner(access.object());
     return role.memberOf().contains(owner.id())

@@ -1,8 +1,5 @@
 package io.halcyon.sql.catalog.store;
 
-import java.util.concurrent.Semaphore;
-import java.util.Objects;
-import java.lang.ref.SoftReference;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.catalog.TableStatistics;
@@ -10,11 +7,14 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.statistics.KnownStatistics;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageReads;
+import java.lang.ref.SoftReference;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,6 +42,7 @@ public final class StatisticsCache implements KnownStatistics {
   private static final int BACKGROUND_READS_MAX = 64;
 
   private final Storage storage;
+  private final long preloadedBytesMax;
   private final Semaphore backgroundReads = new Semaphore(BACKGROUND_READS_MAX);
   private final PhysicalClock clock;
   private final StorageMeter meter;
@@ -98,6 +99,11 @@ public final class StatisticsCache implements KnownStatistics {
   }
 
   public StatisticsCache(Storage storage, PhysicalClock clock) {
+    this(storage, clock, PRELOADED_BYTES_MAX);
+  }
+
+  StatisticsCache(Storage storage, PhysicalClock clock, long preloadedBytesMax) {
+    this.preloadedBytesMax = preloadedBytesMax;
     this.storage = storage;
     this.clock = clock;
     this.meter = new StorageMeter(storage, clock);
@@ -148,8 +154,10 @@ public final class StatisticsCache implements KnownStatistics {
       read();
     }
     Entry entry = cached.get(table);
-    if (entry != null && entry.withColumns() == null) {
-      StatisticsStore.Loaded read = storage.<StatisticsStore.@Nullable Loaded>readSnapshot(now -> StatisticsStore.load(now, table));
+    if (entry != null && (entry.withColumns() == null || (!entry.pinned && entry.valuesDue.get()))) {
+      StatisticsStore.Loaded read =
+          storage.<StatisticsStore.@Nullable Loaded>readSnapshot(
+              now -> StatisticsStore.load(now, table));
       if (read != null) {
         entry.keep(read.statistics());
         entry.valuesDue.set(entry.pinned);
@@ -213,7 +221,7 @@ public final class StatisticsCache implements KnownStatistics {
         version == 0 ? null : StatisticsStore.LOG.between(transaction, version, now);
     if (changed == null || changed.size() > 1 + cached.size() / TABLES_PER_PAGE) {
       Map<Long, Entry> all = new ConcurrentHashMap<>();
-      StatisticsStore.loadAll(transaction, PRELOADED_BYTES_MAX)
+      StatisticsStore.loadAll(transaction, preloadedBytesMax)
           .forEach((table, read) ->
               all.put(
                   table,

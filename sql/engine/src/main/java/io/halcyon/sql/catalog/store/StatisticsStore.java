@@ -1,15 +1,14 @@
 package io.halcyon.sql.catalog.store;
 
-import io.halcyon.core.key.KeyType.Scalar;
-import io.halcyon.core.key.KeyDecoder;
-import io.halcyon.sql.storage.ReadsAndWrites;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.core.key.KeyDecoder;
 import io.halcyon.core.key.KeyOrder;
+import io.halcyon.core.key.KeyType.Scalar;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
@@ -22,6 +21,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.LockingAccess;
 import io.halcyon.sql.storage.PrefixScan;
+import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.StorageWrites;
 import io.halcyon.sql.text.TextFormats;
@@ -124,8 +124,8 @@ public final class StatisticsStore {
 
   /// Returns the statistics of one table; null if it has none.
   static @Nullable Loaded load(StorageReads transaction, long table) {
-    return parseAll(
-            each -> PrefixScan.forEach(transaction, prefix(table), (_, value) -> each.accept(value)))
+    return parseAll(each ->
+            PrefixScan.forEach(transaction, prefix(table), (_, value) -> each.accept(value)))
         .get(table);
   }
 
@@ -215,7 +215,7 @@ public final class StatisticsStore {
             new Loaded(
                 new TableStatistics(table.rows(), columns.getOrDefault(id, Map.of())),
                 table.valuesAt(),
- true)));
+                true)));
     return all;
   }
 

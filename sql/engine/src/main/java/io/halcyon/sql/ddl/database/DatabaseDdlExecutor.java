@@ -140,9 +140,9 @@ public record DatabaseDdlExecutor(CatalogEditor editor) {
     CatalogSnapshot inside = editor.snapshot().in(database.id());
     List<Integer> dropped = new ArrayList<>(List.of(database.id()));
     for (Descriptor object : inside.lookups().ownObjects()) {
-        dropped.add(object.id());
-        if (object instanceof TableDescriptor table) {
-          editor.transaction().storages().drop(table);
+      dropped.add(object.id());
+      if (object instanceof TableDescriptor table) {
+        editor.transaction().storages().drop(table);
       }
     }
     edit().removeAll(dropped);

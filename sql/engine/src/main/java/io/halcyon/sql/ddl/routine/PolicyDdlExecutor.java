@@ -1,6 +1,5 @@
 package io.halcyon.sql.ddl.routine;
 
-import io.halcyon.sql.catalog.CatalogLookups;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Expression;
@@ -13,6 +12,7 @@ import io.halcyon.sql.auth.check.DmlPrivilegeChecker;
 import io.halcyon.sql.auth.role.RoleChanges;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bound.Policies.Command;
+import io.halcyon.sql.catalog.CatalogLookups;
 import io.halcyon.sql.catalog.Policy;
 import io.halcyon.sql.catalog.Policy.Condition;
 import io.halcyon.sql.catalog.RoleDescriptor;
@@ -117,7 +117,10 @@ public record PolicyDdlExecutor(CatalogEditor editor) {
     List<Integer> gone = roles(leaving, List.of());
     CatalogLookups lookups = editor.snapshot().lookups();
     for (TableDescriptor table :
-        gone.stream().flatMap(role -> lookups.tablesWithPoliciesFor(role).stream()).distinct().toList()) {
+        gone.stream()
+            .flatMap(role -> lookups.tablesWithPoliciesFor(role).stream())
+            .distinct()
+            .toList()) {
       for (Policy policy : table.security().policies()) {
         List<Integer> left = Lists.filter(policy.roles(), role -> !gone.contains(role));
         if (left.size() < policy.roles().size()) {

@@ -1,18 +1,18 @@
 package io.halcyon.sql.engine.catalog;
 
-import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.Failure;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.concurrent.TimeUnit;
-import java.lang.ref.WeakReference;
-import java.time.Duration;
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageReads;
+import java.lang.ref.WeakReference;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the catalog, and keeps the newest version that this process has read, so that a later read
 /// fetches only the changes. Thread-safe.

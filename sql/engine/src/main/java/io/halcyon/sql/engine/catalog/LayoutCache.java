@@ -1,7 +1,5 @@
 package io.halcyon.sql.engine.catalog;
 
-import org.jspecify.annotations.Nullable;
-import java.lang.ref.SoftReference;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -11,15 +9,17 @@ import io.halcyon.sql.catalog.InvalidIndexes;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.table.TableLayout;
+import java.lang.ref.SoftReference;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
-/// Caches the table layouts of one catalog version, and builds them on first use. The layouts of
-/// a full catalog would not fit in the heap, so the collector discards the unused ones. Thread-safe.
+/// Caches the table layouts of one catalog version, and builds them on first use. The layouts of a
+/// full catalog would not fit in the heap, so the collector discards the unused ones. Thread-safe.
 public final class LayoutCache {
   private final CatalogView view;
   private final SessionContext session;

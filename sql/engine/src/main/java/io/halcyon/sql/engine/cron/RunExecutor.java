@@ -1,6 +1,5 @@
 package io.halcyon.sql.engine.cron;
 
-import io.halcyon.sql.catalog.Tablespaces;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -8,6 +7,7 @@ import io.halcyon.sql.catalog.CronObjects;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.Tablespaces;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobProgress;
 import io.halcyon.sql.catalog.store.JobStore;

@@ -279,8 +279,7 @@ public final class AnalyzeRunner {
         gone.keySet().stream().gather(Gatherers.windowFixed(REMOVED_TABLES_MAX)).toList()) {
       storage.update(transaction -> {
         StatisticsStore.logChange(transaction, tables);
-        tables.forEach(table ->
-            StatisticsStore.remove(transaction, table));
+        tables.forEach(table -> StatisticsStore.remove(transaction, table));
       });
     }
     statistics.read();

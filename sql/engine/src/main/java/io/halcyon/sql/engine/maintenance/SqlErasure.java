@@ -1,6 +1,5 @@
 package io.halcyon.sql.engine.maintenance;
 
-import java.util.Collection;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
@@ -29,6 +28,7 @@ import io.halcyon.sql.storage.StorageReads.ScanPage;
 import io.halcyon.sql.storage.StorageReads.ScanRequest;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.scan.MovedRows;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;

@@ -106,10 +106,9 @@ public final class IndexRebuilds {
   private static Set<Rebuild> due(CatalogSnapshot catalog) {
     Set<Rebuild> due = new LinkedHashSet<>();
     for (TableDescriptor table : catalog.lookups().tablesWithInvalidIndexes()) {
-        for (IndexDescriptor index : InvalidIndexes.rebuildable(table, catalog)) {
-          String name =
-              QuotedName.joined(List.of(catalog.schemaName(table.schema()), index.name()));
-          due.add(new Rebuild(table.id(), "REINDEX INDEX " + name));
+      for (IndexDescriptor index : InvalidIndexes.rebuildable(table, catalog)) {
+        String name = QuotedName.joined(List.of(catalog.schemaName(table.schema()), index.name()));
+        due.add(new Rebuild(table.id(), "REINDEX INDEX " + name));
       }
     }
     return due;

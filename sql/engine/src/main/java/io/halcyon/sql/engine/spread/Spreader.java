@@ -1,12 +1,12 @@
 package io.halcyon.sql.engine.spread;
 
-import io.halcyon.sql.catalog.Descriptor;
-import io.halcyon.sql.catalog.IdSet;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.IdSet;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableMove;
 import io.halcyon.sql.catalog.store.Job;
@@ -244,7 +244,9 @@ public final class Spreader implements AutoCloseable {
   /// Puts first the database whose last move is oldest. Each keeps the order of its own decisions.
   private List<Decision> inFairOrder(List<Decision> decisions) {
     Map<Integer, Long> lastMoves = new HashMap<>();
-    known.lookups().movedTables()
+    known
+        .lookups()
+        .movedTables()
         .forEach(table -> {
           TableMove move = table.lastMove();
           if (move != null) {

@@ -1,8 +1,8 @@
 package io.halcyon.sql.engine.transaction;
 
-import io.halcyon.sql.catalog.store.CatalogSize;
 import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.store.AffectedTables;
+import io.halcyon.sql.catalog.store.CatalogSize;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.StatisticsStore;
 import io.halcyon.sql.engine.catalog.ExclusiveMetadataLocks;

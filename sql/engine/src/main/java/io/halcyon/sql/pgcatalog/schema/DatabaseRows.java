@@ -1,6 +1,5 @@
 package io.halcyon.sql.pgcatalog.schema;
 
-import java.util.HashMap;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
@@ -11,6 +10,7 @@ import io.halcyon.sql.pgcatalog.SystemRows;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,5 @@
 package io.halcyon.sql.engine.limits;
 
-import java.util.stream.IntStream;
-import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -15,9 +13,11 @@ import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.error.SqlError;
 import java.time.Duration;
-import java.util.List;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
