@@ -1,5 +1,6 @@
 package io.halcyon.router;
 
+import io.halcyon.sql.catalog.store.CatalogSize;
 import io.halcyon.router.activity.CarrierScheduler;
 import io.halcyon.router.admin.ClusterSummary;
 import io.halcyon.router.console.SqlReports;
@@ -89,6 +90,14 @@ final class RouterGauges {
 
   static void register(
       RouterMetrics metrics, SqlServices sql, DistributedSqlEngine engine, ClusterView view) {
+    metrics.gauge(
+        "halcyon.router.sql.catalog.bytes",
+        "Estimated memory of the newest catalog that this router has read",
+        () -> engine.cachedCatalog().usage().totalBytes());
+    metrics.gauge(
+        "halcyon.router.sql.catalog.bytes.limit",
+        "Memory that the catalog may take",
+        CatalogSize.OF_HEAP::capacity);
     SqlReports reports = new SqlReports(sql, engine::catalog);
     var recent =
         new RecentStatus<>(

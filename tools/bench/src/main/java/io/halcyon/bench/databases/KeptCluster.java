@@ -26,9 +26,8 @@ final class KeptCluster implements AutoCloseable {
   private final Path script;
   private final Path directory;
   private final List<String> jvmFlags;
-  // The servers are no children of this process.
-  private final Thread stopAtExit = Thread.ofPlatform().unstarted(this::stop);
   private final List<Long> nodePids = new ArrayList<>();
+  private volatile boolean started;
   private long routerPid;
   private String postgres = "";
 
@@ -36,11 +35,13 @@ final class KeptCluster implements AutoCloseable {
     this.script = script;
     this.directory = directory;
     this.jvmFlags = List.copyOf(jvmFlags);
-    Runtime.getRuntime().addShutdownHook(stopAtExit);
+    // The servers are no children of this process.
+    Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(this::stop));
   }
 
   /// `cluster start` has one set of flags, so the router is started again with its own.
   void start(int nodes) throws IOException {
+    started = true;
     var _ = cluster(NODE_FLAGS, "start", "--nodes", Integer.toString(nodes));
     stopRouter();
     startRouter();
@@ -128,12 +129,14 @@ final class KeptCluster implements AutoCloseable {
   }
 
   void stop() {
-    var _ = cluster(List.of(), "stop");
+    if (started) {
+      var _ = cluster(List.of(), "stop");
+      started = false;
+    }
   }
 
   @Override
   public void close() {
     stop();
-    Runtime.getRuntime().removeShutdownHook(stopAtExit);
   }
 }
