@@ -142,7 +142,7 @@ public final class TableRestores {
     InputStream sent = tables.getCatalog().newInput();
     try (InputStream in =
         tables.getGzip() ? new BufferedInputStream(new GZIPInputStream(sent)) : sent) {
-      while (RecordReader.readFrom(in) instanceof RecordReader record) {
+      for (RecordReader record = RecordReader.readFrom(in); record != null; record = RecordReader.readFrom(in)) {
         byte[] key = record.key();
         if (!SavedCatalog.contains(key)) {
           throw new MalformedRecordsException("a key that is not the catalog's");

@@ -199,7 +199,8 @@ public final class CatalogSnapshot {
   }
 
   boolean isShared(int id) {
-    return objects.entry(id) instanceof CatalogEntry entry && entry.database == CLUSTER;
+    CatalogEntry entry = objects.entry(id);
+    return entry != null && entry.database == CLUSTER;
   }
 
   public CatalogUsage usage() {

@@ -111,7 +111,8 @@ final class CatalogRows {
 
   /// @throws SqlError as {@link DescriptorCodec#parse}
   void add(byte[] value) {
-    if (grantOf(value) instanceof Grant grant) {
+    Grant grant = grantOf(value);
+    if (grant != null) {
       grants.add(grant);
       return;
     }

@@ -70,9 +70,8 @@ public final class SavedRows {
           });
     });
     source.forEach(row -> {
-      if (row.isObjectOrGrant()
-          && CatalogRows.grantOf(row.value()) instanceof Grant grant
-          && !omitted.contains(grant.object())) {
+      Grant grant = row.isObjectOrGrant() ? CatalogRows.grantOf(row.value()) : null;
+      if (grant != null && !omitted.contains(grant.object())) {
         rows.add(counted(row));
       }
     });
