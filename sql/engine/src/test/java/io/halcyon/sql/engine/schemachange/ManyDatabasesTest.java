@@ -104,10 +104,12 @@ class ManyDatabasesTest {
             "select count(*) from information_schema.columns",
             "select count(*) from pg_tables",
             "select count(*) from pg_db_role_setting");
+    EngineRunner other = admin.in("tenant1").as("owner1");
     var _ = objectsVisited(router, statements);
+    // Both counts are of a new catalog version, which has nothing cached.
+    other.run("create table more (id serial primary key)");
     Map<String, Long> few = objectsVisited(router, statements);
 
-    EngineRunner other = admin.in("tenant1").as("owner1");
     for (int i = 0; i < 30; i++) {
       other.run("create table more%d (id serial primary key)".formatted(i));
     }
