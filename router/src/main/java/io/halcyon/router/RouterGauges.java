@@ -1,6 +1,5 @@
 package io.halcyon.router;
 
-import io.halcyon.sql.catalog.store.CatalogSize;
 import io.halcyon.router.activity.CarrierScheduler;
 import io.halcyon.router.admin.ClusterSummary;
 import io.halcyon.router.console.SqlReports;
@@ -24,6 +23,7 @@ import io.halcyon.rpc.state.Protections;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.PublicationDescriptor;
 import io.halcyon.sql.catalog.SubscriptionDescriptor;
+import io.halcyon.sql.catalog.store.CatalogSize;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.memory.ProcessMemory;
 

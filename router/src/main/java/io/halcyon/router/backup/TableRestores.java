@@ -142,7 +142,9 @@ public final class TableRestores {
     InputStream sent = tables.getCatalog().newInput();
     try (InputStream in =
         tables.getGzip() ? new BufferedInputStream(new GZIPInputStream(sent)) : sent) {
-      for (RecordReader record = RecordReader.readFrom(in); record != null; record = RecordReader.readFrom(in)) {
+      for (RecordReader record = RecordReader.readFrom(in);
+          record != null;
+          record = RecordReader.readFrom(in)) {
         byte[] key = record.key();
         if (!SavedCatalog.contains(key)) {
           throw new MalformedRecordsException("a key that is not the catalog's");

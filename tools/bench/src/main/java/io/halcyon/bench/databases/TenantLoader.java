@@ -24,15 +24,6 @@ record TenantLoader(KeptCluster cluster, int tables) {
   private static final String DUPLICATE_DATABASE = "42P04";
   private static final int REPORTED_EVERY = 50;
   private static final int SESSIONS = 6;
-  private static final String TABLE =
-      """
-      create table items%1$d (
-        id bigserial primary key, parent_id bigint %2$s, title text not null,
-        code varchar(40), amount numeric(12, 2) default 0, quantity int,
-        active boolean not null default true, details jsonb, due_on date,
-        created_at timestamptz not null default now());
-      create index on items%1$d (parent_id);
-      """;
 
   /// Returns the name of a tenant's database and of its owner.
   static String name(int tenant) {
@@ -91,12 +82,23 @@ record TenantLoader(KeptCluster cluster, int tables) {
           new StringBuilder(
               "create role model; grant create on schema public to model; set role model;");
       for (int i = 0; i < tables; i++) {
-        script.append(TABLE.formatted(i, i == 0 ? "" : "references items" + i / 2));
+        script.append(table(i));
       }
       try (Sql sql = cluster.adminIn("model")) {
         sql.execute("begin; " + script + " commit");
       }
     }
+  }
+
+  private static String table(int number) {
+    return """
+      create table items%1$d (
+        id bigserial primary key, parent_id bigint %2$s, title text not null,
+        code varchar(40), amount numeric(12, 2) default 0, quantity int,
+        active boolean not null default true, details jsonb, due_on date,
+        created_at timestamptz not null default now());
+      create index on items%1$d (parent_id);
+      """.formatted(number, number == 0 ? "" : "references items" + number / 2);
   }
 
   private Callable<String> copy(String name) {

@@ -154,7 +154,8 @@ public final class StatisticsCache implements KnownStatistics {
       read();
     }
     Entry entry = cached.get(table);
-    if (entry != null && (entry.withColumns() == null || (!entry.pinned && entry.valuesDue.get()))) {
+    if (entry != null
+        && (entry.withColumns() == null || (!entry.pinned && entry.valuesDue.get()))) {
       StatisticsStore.Loaded read =
           storage.<StatisticsStore.@Nullable Loaded>readSnapshot(
               now -> StatisticsStore.load(now, table));

@@ -35,7 +35,8 @@ class StatisticsCacheTest {
 
     assertThat(first.rows()).isEqualTo(9);
     assertThat(first.columns()).isEmpty();
-    Eventually.holds("the columns are read", () -> !Objects.requireNonNull(small.of(last)).columns().isEmpty());
+    Eventually.holds(
+        "the columns are read", () -> !Objects.requireNonNull(small.of(last)).columns().isEmpty());
   }
 
   @Test
