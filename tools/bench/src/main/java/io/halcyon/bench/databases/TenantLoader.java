@@ -92,13 +92,14 @@ record TenantLoader(KeptCluster cluster, int tables) {
 
   private static String table(int number) {
     return """
-      create table items%1$d (
-        id bigserial primary key, parent_id bigint %2$s, title text not null,
-        code varchar(40), amount numeric(12, 2) default 0, quantity int,
-        active boolean not null default true, details jsonb, due_on date,
-        created_at timestamptz not null default now());
-      create index on items%1$d (parent_id);
-      """.formatted(number, number == 0 ? "" : "references items" + number / 2);
+    create table items%1$d (
+      id bigserial primary key, parent_id bigint %2$s, title text not null,
+      code varchar(40), amount numeric(12, 2) default 0, quantity int,
+      active boolean not null default true, details jsonb, due_on date,
+      created_at timestamptz not null default now());
+    create index on items%1$d (parent_id);
+    """
+        .formatted(number, number == 0 ? "" : "references items" + number / 2);
   }
 
   private Callable<String> copy(String name) {
