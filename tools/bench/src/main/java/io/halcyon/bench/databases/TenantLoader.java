@@ -1,6 +1,7 @@
 package io.halcyon.bench.databases;
 
 import io.halcyon.bench.cluster.Sql;
+import io.halcyon.core.failure.SqlState;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
@@ -21,7 +22,6 @@ import java.util.stream.IntStream;
 record TenantLoader(KeptCluster cluster, int tables) {
   static final String FIRST_TABLE = "items0";
 
-  private static final String DUPLICATE_DATABASE = "42P04";
   private static final int REPORTED_EVERY = 50;
   private static final int SESSIONS = 6;
 
@@ -108,7 +108,7 @@ record TenantLoader(KeptCluster cluster, int tables) {
         admin.execute("create database %s owner %s template model".formatted(name, name));
       } catch (SQLException e) {
         // The job of an interrupted load has finished it.
-        if (!DUPLICATE_DATABASE.equals(e.getSQLState())) {
+        if (!SqlState.DUPLICATE_DATABASE.equals(e.getSQLState())) {
           throw e;
         }
       }
