@@ -23,6 +23,7 @@ import io.halcyon.rpc.state.Protections;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.PublicationDescriptor;
 import io.halcyon.sql.catalog.SubscriptionDescriptor;
+import io.halcyon.sql.catalog.store.CatalogSize;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.memory.ProcessMemory;
 
@@ -89,6 +90,14 @@ final class RouterGauges {
 
   static void register(
       RouterMetrics metrics, SqlServices sql, DistributedSqlEngine engine, ClusterView view) {
+    metrics.gauge(
+        "halcyon.router.sql.catalog.bytes",
+        "Estimated memory of the newest catalog that this router has read",
+        () -> engine.cachedCatalog().usage().totalBytes());
+    metrics.gauge(
+        "halcyon.router.sql.catalog.bytes.limit",
+        "Memory that the catalog may take",
+        CatalogSize.OF_HEAP::capacity);
     SqlReports reports = new SqlReports(sql, engine::catalog);
     var recent =
         new RecentStatus<>(

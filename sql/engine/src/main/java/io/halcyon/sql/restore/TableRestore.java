@@ -21,11 +21,13 @@ import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.reference.TextResolver;
 import io.halcyon.sql.storage.LockingAccess;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageReads;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,7 @@ public final class TableRestore {
 
   private final SavedCatalog saved;
   private final RestoreScope scope;
+  private final Function<StorageReads, CatalogSnapshot> catalogs;
 
   /// @param names the table names, as written in SQL; empty to restore everything
   public TableRestore(SavedCatalog saved, List<String> names) {
@@ -50,13 +53,20 @@ public final class TableRestore {
   }
 
   public TableRestore(SavedCatalog saved, RestoreScope scope) {
+    this(saved, scope, CatalogStore::load);
+  }
+
+  /// @param catalogs reads the cluster's whole catalog as a transaction sees it
+  public TableRestore(
+      SavedCatalog saved, RestoreScope scope, Function<StorageReads, CatalogSnapshot> catalogs) {
+    this.catalogs = catalogs;
     this.saved = saved.withInvalidIndexes();
     this.scope = scope;
   }
 
   /// Returns notes for the user about what the restore omits or changes.
   public List<String> notes(Storage storage) {
-    CatalogSnapshot target = storage.readSnapshot(CatalogStore::load);
+    CatalogSnapshot target = storage.readSnapshot(catalogs::apply);
     SelectedObjects selected = selectObjects(target);
     List<Descriptor> objects = selected.objects();
     List<String> notes = new ArrayList<>();
@@ -87,7 +97,7 @@ public final class TableRestore {
     if (saved.needsFinalizedCluster()) {
       storage.requireFinalized("restoring a backup of cluster version " + Finalization.AFTER);
     }
-    CatalogSnapshot target = storage.readSnapshot(CatalogStore::load);
+    CatalogSnapshot target = storage.readSnapshot(catalogs::apply);
     List<Descriptor> objects = selectObjects(target).objects();
     return new RestoredPlacement(saved.snapshot(), target, objects, scope.isAll())
         .allocateShadowIds(storage, Renumbering.storageIdsOf(objects));
@@ -134,7 +144,7 @@ public final class TableRestore {
   /// @param storageIds the result of {@link #begin}
   /// @throws SqlError if an OID cannot keep its meaning
   public Loaded inspect(Storage storage, Map<Integer, Integer> storageIds) {
-    CatalogSnapshot target = storage.readSnapshot(CatalogStore::load);
+    CatalogSnapshot target = storage.readSnapshot(catalogs::apply);
     if (scope.isAll() || isFinished(target, storageIds)) {
       return new Loaded(storageIds, storage, null);
     }
@@ -172,7 +182,7 @@ public final class TableRestore {
   /// @throws SqlError if the tables can no longer be restored into the cluster
   public List<Integer> finish(LockingAccess transaction, Loaded loaded) {
     Map<Integer, Integer> storageIds = loaded.storageIds;
-    CatalogSnapshot current = CatalogStore.load(transaction);
+    CatalogSnapshot current = catalogs.apply(transaction);
     if (isFinished(current, storageIds)) {
       return List.of();
     }
