@@ -96,7 +96,7 @@ record DispatchComponent(
         new CpuQueue(
             CarrierScheduler.usualCount(),
             context.clock(),
-            dispatcher.weights()::of,
+            dispatcher.tenants()::weigh,
             (task, nanos) -> LoopTimer.after(loop, nanos, task));
     context
         .metrics()

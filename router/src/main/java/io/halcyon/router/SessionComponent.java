@@ -24,7 +24,7 @@ record SessionComponent(SqlServices services, SqlSessions grpcSessions, Feeds fe
       MonitoringComponent monitoring) {
     RouterConfig config = context.config();
     RouterMetrics metrics = context.metrics();
-    dispatch.dispatcher().weights().follow(sql.engine()::cachedCatalog);
+    dispatch.dispatcher().tenants().follow(sql.engine()::cachedCatalog);
     monitoring.open().shareCpu(dispatch.cpu());
     // A listener recognizes its own notifications by this number, so routers must not assign the
     // same numbers.

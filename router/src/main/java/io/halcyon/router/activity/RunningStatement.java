@@ -7,6 +7,7 @@ import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.sql.context.ClusterLocks;
 import io.halcyon.sql.monitor.TenantUsage.Stopwatch;
 import io.halcyon.sql.session.Identity;
+import io.halcyon.sql.statement.CpuYield;
 import io.halcyon.sql.statement.StackDepth;
 import io.halcyon.sql.storage.WaitTimer;
 import java.util.EnumMap;
@@ -260,6 +261,7 @@ public final class RunningStatement implements AutoCloseable {
   @Override
   public void close() {
     OF_THREAD.remove();
+    CpuYield.afterStatement();
     long now = clock.monotonicNanos();
     stopCharging(now);
     log.ended(this, now - beganNanos);

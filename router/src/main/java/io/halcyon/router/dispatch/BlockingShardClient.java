@@ -13,7 +13,6 @@ import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.trace.CurrentSpan;
 import io.halcyon.sql.statement.CpuYield;
 import io.halcyon.sql.statement.CurrentTenant;
-import io.halcyon.txnwire.TenantTag;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -77,7 +76,7 @@ public final class BlockingShardClient {
       OpKind kind, Call call, int shard, long epoch, @Nullable MessageReservation reservation) {
     byte[] body =
         kind == OpKind.READ_CALL
-            ? TenantTag.append(call.toByteArray(), dispatcher.weights().of(CurrentTenant.get()))
+            ? dispatcher.tenants().tag(call.toByteArray(), CurrentTenant.get())
             : call.toByteArray();
     CompletableFuture<CallResult> answered = new CompletableFuture<>();
     Completion whenDone =

@@ -68,7 +68,7 @@ public final class Dispatcher {
   private final Backoff backoff;
   private final RetryBudget budget = new RetryBudget();
   private final LeaderProbes probes;
-  private final TenantWeights weights = new TenantWeights();
+  private final TenantTraffic tenants;
   private final DispatchEvents events;
   private final Map<Long, WriteWindow> windows = new ConcurrentHashMap<>();
   private volatile @Nullable BlockerResolver blockerResolver;
@@ -88,6 +88,7 @@ public final class Dispatcher {
     this.pool = pool;
     this.timers = timers;
     this.clock = clock;
+    this.tenants = new TenantTraffic(clock);
     this.config = config;
     this.backoff = config.backoff();
     this.probes = new LeaderProbes(clock, config.attemptTimeout().toNanos() / 2);
@@ -445,9 +446,8 @@ public final class Dispatcher {
         : null;
   }
 
-  /// Returns the weights with which requests wait in the nodes' fair queues.
-  public TenantWeights weights() {
-    return weights;
+  public TenantTraffic tenants() {
+    return tenants;
   }
 
   /// Returns this router's memory pool for large messages.

@@ -6,8 +6,10 @@ import io.halcyon.core.hlc.Staleness;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
+import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.dispatch.Completion;
 import io.halcyon.router.dispatch.Dispatcher;
@@ -56,9 +58,9 @@ public final class KvRequestHandler {
   ///
   /// @param guard authorizes the client's key accesses
   public void submit(OpRequest request, KeyGuard guard, Completion completion) {
-    AdmittedOperation admitted = new AdmittedOperation(request, guard.usage(), completion);
+    AdmittedOperation admitted = new AdmittedOperation(request, guard, completion);
     Failure rateLimited = guard.checkRateLimit();
-    Failure refused = rateLimited == null ? admission.admit(admitted.size) : rateLimited;
+    Failure refused = rateLimited == null ? admission.admit(admitted.tenant, admitted.size) : rateLimited;
     if (refused != null) {
       events.failed(admitted.operation, refused, 0);
       admitted.usage.called(0, false);
@@ -147,13 +149,15 @@ public final class KvRequestHandler {
     final int size;
     private final Completion completion;
     private final @Nullable MessageReservation reservation;
+    private final Tenant tenant;
     private final TenantUsage usage;
     private KvOperation operation;
     private int keysRead;
     private int keysWritten;
 
-    AdmittedOperation(OpRequest request, TenantUsage usage, Completion completion) {
-      this.usage = usage;
+    AdmittedOperation(OpRequest request, KeyGuard guard, Completion completion) {
+      this.tenant = guard.tenant();
+      this.usage = guard.usage();
       this.completion = completion;
       this.reservation = request.kind().writes() ? null : dispatcher.pool().newReservation();
       this.size = OPERATION_BYTES + request.bodyLength();
@@ -166,6 +170,11 @@ public final class KvRequestHandler {
             case READ_CALL -> KvOperation.MULTI_GET;
             case WRITE_CALL, TXN_CALL, BOUND_WRITE, FOLLOWER_READ -> KvOperation.BATCH;
           };
+    }
+
+    /// Encodes a read for a node, which queues it by its tenant.
+    byte[] encodeRead(Call read) {
+      return dispatcher.tenants().tag(read.toByteArray(), tenant);
     }
 
     /// Sets the operation type for metrics, once the call is parsed.
@@ -181,7 +190,7 @@ public final class KvRequestHandler {
 
     @Override
     public void ok(byte[] body) {
-      admission.release(size);
+      admission.release(tenant, size);
       long nanos = dispatcher.nowNanos() - startNanos;
       events.completed(operation, nanos);
       usage.called(nanos, true);
@@ -194,7 +203,7 @@ public final class KvRequestHandler {
 
     @Override
     public void failed(Failure failure) {
-      admission.release(size);
+      admission.release(tenant, size);
       long nanos = dispatcher.nowNanos() - startNanos;
       events.failed(operation, failure, nanos);
       usage.called(nanos, false);

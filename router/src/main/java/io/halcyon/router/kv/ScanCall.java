@@ -170,7 +170,7 @@ final class ScanCall {
   }
 
   private void send(PieceRequest pieceRequest) {
-    byte[] body = Call.newBuilder().setShardScan(pieceRequest.piece()).build().toByteArray();
+    byte[] body = completion.encodeRead(Call.newBuilder().setShardScan(pieceRequest.piece()).build());
     Completion whenDone =
         completion.forSubRequest(
             answer -> received(pieceRequest, answer),

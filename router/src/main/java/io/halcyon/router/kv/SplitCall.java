@@ -26,7 +26,7 @@ final class SplitCall {
   private final Dispatcher dispatcher;
   private final MultiKeyRead read;
   private final long deadlineNanos;
-  private final Completion completion;
+  private final KvRequestHandler.AdmittedOperation completion;
 
   // Guarded by this.
   private final List<Part> waiting = new ArrayList<>();
@@ -36,7 +36,7 @@ final class SplitCall {
   private int rounds;
   private @Nullable Failure failure;
 
-  SplitCall(Dispatcher dispatcher, MultiKeyRead read, long deadlineNanos, Completion completion) {
+  SplitCall(Dispatcher dispatcher, MultiKeyRead read, long deadlineNanos, KvRequestHandler.AdmittedOperation completion) {
     this.dispatcher = dispatcher;
     this.read = read;
     this.deadlineNanos = deadlineNanos;
@@ -83,7 +83,7 @@ final class SplitCall {
   private void sendPart(Part part) {
     byte[] body;
     synchronized (this) {
-      body = read.buildPart(part.indices()).toByteArray();
+      body = completion.encodeRead(read.buildPart(part.indices()));
     }
     Completion whenDone =
         completion.forSubRequest(answer -> answered(part, answer), failed -> ended(part, failed));

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 /// within two seconds. A single change only means that one tenant has followed another.
 ///
 /// Thread-safe without a lock. A race loses a change, which the next one makes up for.
-final class Contention {
+public final class Contention {
   static final long MEMORY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final PhysicalClock clock;
@@ -15,14 +15,14 @@ final class Contention {
   private volatile long lastChangeNanos;
   private volatile long earlierChangeNanos;
 
-  Contention(PhysicalClock clock) {
+  public Contention(PhysicalClock clock) {
     this.clock = clock;
     this.lastChangeNanos = clock.monotonicNanos() - MEMORY_NANOS;
     this.earlierChangeNanos = lastChangeNanos;
   }
 
   /// Records a request. That of a lone tenant costs one read of a field.
-  void onRequest(Tenant tenant) {
+  public void onRequest(Tenant tenant) {
     if (tenant.database() == Tenant.SYSTEM.database()) {
       return;
     }
@@ -36,6 +36,10 @@ final class Contention {
         lastChangeNanos = clock.monotonicNanos();
       }
     }
+  }
+
+  public boolean isPresent() {
+    return isPresent(clock.monotonicNanos());
   }
 
   boolean isPresent(long nowNanos) {

@@ -165,7 +165,7 @@ public final class FairQueue {
 
   /// Returns whether several tenants are active.
   public boolean isShared() {
-    return contention.isPresent(clock.monotonicNanos());
+    return contention.isPresent();
   }
 
   /// Queues work, which may start before this returns.

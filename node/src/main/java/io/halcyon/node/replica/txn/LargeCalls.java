@@ -100,12 +100,18 @@ final class LargeCalls {
   }
 
   private void submit(WeightedTenant tenant, Entry entry) {
-    queue.revoke(HELD_NANOS_MAX);
+    revokeOverdue();
     if (queue.submit(tenant, entry) == null && entry.claim()) {
       entry.fail(
           new Failure.Overloaded(
               "the tenant has too many large calls waiting", Duration.ofMillis(20)));
     }
+  }
+
+  /// Takes back the slots of calls whose responses are delayed. Each arrival does so, and so must
+  /// each probe, because a router probes for as long as its call waits here.
+  void revokeOverdue() {
+    queue.revoke(HELD_NANOS_MAX);
   }
 
   /// Takes a transaction's lock requests out of the queue. Were its release to overtake them, their

@@ -70,6 +70,7 @@ public final class ParticipantCallQueue {
   public void transact(OpRequest request, Reply reply) {
     Failure refused = ParticipantPreconditions.checkLeader(role);
     if (request.bodyLength() == 0 && (refused == null || isAboutToServe(refused))) {
+      large.revokeOverdue();
       confirmUnlessResigning(reply);
     } else if (request.bodyLength() > Command.CALL_BYTES_MAX) {
       reply.fail(

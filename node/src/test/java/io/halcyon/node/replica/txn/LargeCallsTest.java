@@ -122,6 +122,22 @@ class LargeCallsTest {
   }
 
   @Test
+  void aProbeTakesBackASlotWhoseResponseIsDelayed() {
+    List<Answer> chunks = sendChunks(2);
+    shard.evaluate();
+    shard.pass(1_000);
+    assertThat(queue.waiting()).isOne();
+
+    shard
+        .replica(1)
+        .transact(new OpRequest(1, OpKind.TXN_CALL, 1, 1, 60_000, new byte[0], 0, 0), new Answer());
+
+    assertThat(queue.waiting()).isZero();
+    settle();
+    assertThat(chunks).allMatch(Answer::succeeded);
+  }
+
+  @Test
   void aChangeOfLeaderAnswersEveryWaitingCall() {
     List<Answer> chunks = sendChunks(10);
     Answer locks = send(NOISY, lock(txn("w"), keys("a")));

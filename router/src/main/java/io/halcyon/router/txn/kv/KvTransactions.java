@@ -8,6 +8,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.core.idempotency.StoredResponse;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.proto.v1.OneShotRequest;
 import io.halcyon.proto.v1.OneShotResponse;
 import io.halcyon.router.dispatch.BlockingShardClient;
@@ -20,6 +21,7 @@ import io.halcyon.router.txn.Transactions;
 import io.halcyon.router.txn.TxnFailures;
 import io.halcyon.router.txn.shard.TxnShardClient;
 import io.halcyon.sql.auth.privilege.KeyAccess;
+import io.halcyon.sql.statement.CurrentTenant;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.CoordinatorConfig;
 import io.halcyon.txn.coordinator.Isolation;
@@ -66,16 +68,17 @@ public final class KvTransactions {
     this.admission = admission;
   }
 
-  /// Serves a request under the router's admission control.
+  /// Serves a request under the router's admission control, for the calling thread's tenant.
   public <R> R admitted(int bytes, Supplier<R> work) {
-    Failure refused = admission.admit(bytes);
+    Tenant tenant = CurrentTenant.get();
+    Failure refused = admission.admit(tenant, bytes);
     if (refused != null) {
       throw new HalcyonException(refused);
     }
     try {
       return work.get();
     } finally {
-      admission.release(bytes);
+      admission.release(tenant, bytes);
     }
   }
 

@@ -81,7 +81,7 @@ public final class ProgramExecutor {
     int bytes = REQUEST_BYTES + request.getSerializedSize();
     Failure limited = guard.checkRateLimit();
     Failure early = limited == null ? dispatcher.checkWriteBacklog(bytes) : limited;
-    Failure refused = early == null ? admission.admit(bytes) : early;
+    Failure refused = early == null ? admission.admit(guard.tenant(), bytes) : early;
     TenantUsage usage = guard.usage();
     long startNanos = shards.nowNanos();
     if (refused != null) {
@@ -98,7 +98,7 @@ public final class ProgramExecutor {
 
           @Override
           public void onResponse(OneShotResponse response) {
-            admission.release(bytes);
+            admission.release(guard.tenant(), bytes);
             usage.called(shards.nowNanos() - startNanos, true);
             KeyCounts.charge(usage, request, response);
             reply.onResponse(response);
@@ -106,7 +106,7 @@ public final class ProgramExecutor {
 
           @Override
           public void onFailure(Failure failure) {
-            admission.release(bytes);
+            admission.release(guard.tenant(), bytes);
             usage.called(shards.nowNanos() - startNanos, false);
             reply.onFailure(failure);
           }

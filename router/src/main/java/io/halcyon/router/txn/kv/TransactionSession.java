@@ -86,7 +86,7 @@ public final class TransactionSession {
     boolean checkWriteBacklog = request.hasPut() && sentBytes < bytes;
     sentBytes += bytes;
     Failure refusal =
-        isRollback || early != null ? early : sessions.admit(bytes, checkWriteBacklog);
+        isRollback || early != null ? early : sessions.admit(guard.tenant(), bytes, checkWriteBacklog);
     Received received = new Received(request, isRollback || refusal != null ? 0 : bytes, refusal);
     strand.execute(() -> enqueue(received));
   }
@@ -288,7 +288,7 @@ public final class TransactionSession {
 
   private void release(Received received) {
     if (received.admittedBytes > 0) {
-      sessions.release(received.admittedBytes);
+      sessions.release(guard.tenant(), received.admittedBytes);
     }
   }
 

@@ -3,6 +3,7 @@ package io.halcyon.router.txn.kv;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.tenant.FairSlots;
+import io.halcyon.core.tenant.Tenant;
 import io.halcyon.proto.v1.TxnBegin;
 import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.dispatch.Dispatcher;
@@ -86,13 +87,13 @@ public final class TransactionSessions {
   ///
   /// @param checkWriteBacklog whether to reject it while the shards are behind with writes
   /// @return null on success, otherwise the failure
-  @Nullable Failure admit(int bytes, boolean checkWriteBacklog) {
+  @Nullable Failure admit(Tenant tenant, int bytes, boolean checkWriteBacklog) {
     Failure backlog = checkWriteBacklog ? dispatcher.checkWriteBacklog(bytes) : null;
-    return backlog == null ? admission.admitInProgress(bytes) : backlog;
+    return backlog == null ? admission.admitInProgress(tenant, bytes) : backlog;
   }
 
-  void release(int bytes) {
-    admission.release(bytes);
+  void release(Tenant tenant, int bytes) {
+    admission.release(tenant, bytes);
   }
 
   /// Begins a session's next transaction. The router must have a ring.

@@ -15,7 +15,6 @@ import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txnwire.LoadClass;
-import io.halcyon.txnwire.TenantTag;
 import io.halcyon.txnwire.TxnCodec;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
@@ -80,6 +79,11 @@ public final class TxnShardClient {
   /// Returns a new routing on the newest shard map. The router must have a ring.
   public RingRouting newRouting() {
     return new RingRouting(dispatcher.view());
+  }
+
+  /// Returns whether several tenants send requests through this router at present.
+  public boolean isShared() {
+    return dispatcher.tenants().isShared();
   }
 
   public boolean isInRing(ShardId shard) {
@@ -149,9 +153,7 @@ public final class TxnShardClient {
       int staleMillis) {
     byte[] body;
     try {
-      body =
-          TenantTag.append(
-              TxnCodec.encode(request, loadClass), dispatcher.weights().of(reply.tenant()));
+      body = dispatcher.tenants().tag(TxnCodec.encode(request, loadClass), reply.tenant());
     } catch (HalcyonException e) {
       reply.onFailure(e.failure());
       return;

@@ -82,6 +82,7 @@ final class ActivityRows {
           case "table" -> rows.set("wait_event_type", "Lock").set("wait_event", "relation");
           case "read" -> rows.set("wait_event_type", "IO").set("wait_event", "ShardRead");
           case "write" -> rows.set("wait_event_type", "IO").set("wait_event", "ShardWrite");
+          case "queue" -> rows.set("wait_event_type", "Timeout").set("wait_event", "FairQueue");
           default -> rows;
         };
   }
