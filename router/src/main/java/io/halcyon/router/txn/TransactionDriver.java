@@ -232,7 +232,7 @@ public final class TransactionDriver {
     offloadIfLarge();
     if (command instanceof TxnCommand.Commit
         && coordinator.writes() > LOOP_KEYS_MAX
-        && transactions.clock().lacksCpu()) {
+        && (transactions.clock().lacksCpu() || shards.isShared())) {
       coordinator.useSmallChunks();
     }
     routing.beginCommand();
