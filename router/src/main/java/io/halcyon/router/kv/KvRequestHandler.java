@@ -159,7 +159,7 @@ public final class KvRequestHandler {
       this.tenant = guard.tenant();
       this.usage = guard.usage();
       this.completion = completion;
-      this.reservation = request.kind().writes() ? null : dispatcher.pool().newReservation();
+      this.reservation = request.kind().writes() ? null : dispatcher.pool().newReservation(tenant);
       this.size = OPERATION_BYTES + request.bodyLength();
       this.deadlineNanos = startNanos + config.deadlineNanos(request.deadlineMillis());
       this.operation =

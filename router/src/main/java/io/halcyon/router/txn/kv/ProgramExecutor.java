@@ -186,7 +186,7 @@ public final class ProgramExecutor {
       return () -> {};
     }
     ProgramExecution execution =
-        new ProgramExecution(this, program, driver, dispatcher.pool().newReservation(), reply);
+        new ProgramExecution(this, program, driver, dispatcher.pool().newReservation(CurrentTenant.get()), reply);
     execution.start();
     return execution::cancel;
   }
