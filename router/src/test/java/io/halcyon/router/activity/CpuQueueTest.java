@@ -6,6 +6,8 @@ import io.halcyon.core.tenant.Tenant;
 import io.halcyon.core.tenant.WeightedTenant;
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.core.testing.FakeClock;
+import io.halcyon.sql.context.AuditAndQuotaHook;
+import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.statement.CpuYield;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
@@ -60,6 +62,24 @@ class CpuQueueTest {
     assertThat(cpu.queue().running()).isOne();
     session.onStatementEnd();
     assertThat(cpu.queue().running()).isZero();
+  }
+
+  @Test
+  void theEndOfAStatementReleasesItsSlotAndTheNextIsShortAgain() {
+    StatementLog log = new StatementLog(clock, Duration.ofSeconds(1), _ -> {});
+    Identity ann = new Identity("ann", "shop", 20_000, 7, true, AuditAndQuotaHook.NONE);
+    CpuYield.use(longStatement());
+    try {
+      try (var _ = log.begin(ann, "SELECT long()", QueryTags.NONE, null)) {
+        CpuYield.beforeBatch(1_000);
+        assertThat(cpu.queue().running()).isOne();
+      }
+
+      CpuYield.beforeBatch(1_000);
+      assertThat(cpu.queue().running()).isZero();
+    } finally {
+      CpuYield.use(null);
+    }
   }
 
   @Test
