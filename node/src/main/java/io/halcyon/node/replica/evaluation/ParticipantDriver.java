@@ -126,14 +126,13 @@ public final class ParticipantDriver {
       return;
     }
     yieldedSteps = 0;
-    ParticipantCall call = callQueue.pollLarge();
-    if (call != null) {
-      int proposals = host.readyCount();
-      deliver(call);
-      if (host.readyCount() == proposals) {
-        callQueue.releaseLarge();
+    callQueue.pollLarge((call, releaseSlot) -> {
+      if (host.accepts(call)) {
+        host.submitLarge(call, releaseSlot);
+      } else {
+        ParticipantResponder.fail(call, role.notLeader());
       }
-    }
+    });
   }
 
   private void deliver(ParticipantCall call) {

@@ -15,19 +15,20 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The large calls that wait for their tenant's turn at a shard (docs/internals/fair-queuing.md).
 ///
-/// A call holds its slot while the participant evaluates it, and then only while its proposal is in
-/// the log. It therefore holds none while it waits for a lock or for the disk.
+/// A call holds its slot while the participant evaluates it, while its records are read from disk,
+/// and while its proposal is in the log. It holds none while it waits for a lock.
 ///
 /// Thread-safe, but only the shard's executor polls.
 final class LargeCalls {
-  /// Keeps the log busy with a lone tenant's chunks.
-  private static final int SLOTS = 16;
+  /// Keeps the read pool and the log busy with a lone tenant's chunks.
+  private static final int SLOTS = 64;
 
   private static final int KEYS_MIN = 128;
 
@@ -43,7 +44,6 @@ final class LargeCalls {
   private final Queue<Entry> ready = new ConcurrentLinkedQueue<>();
   // Removing a lock request from here claims it.
   private final Map<Entry, ParticipantCall.Remote> locks = new ConcurrentHashMap<>();
-  private @Nullable Entry polled;
 
   /// @param wake starts a run of the shard's executor on another thread
   LargeCalls(PhysicalClock clock, Runnable wake) {
@@ -131,33 +131,27 @@ final class LargeCalls {
     return !ready.isEmpty();
   }
 
-  /// Returns the next call that has its slot; null if there is none, or it was refused.
-  @Nullable ParticipantCall poll() {
+  /// Passes on the next call that has its slot, with an action that releases the slot early.
+  void poll(BiConsumer<ParticipantCall, Runnable> taker) {
     Entry next = ready.poll();
-    polled = next;
     if (next == null) {
-      return null;
+      return;
     }
+    ParticipantCall call = null;
     if (next.isExpired()) {
       next.onExpired();
     } else if (next.claim()) {
-      return next.decoder.apply(next);
+      call = next.decoder.apply(next);
     }
-    next.release();
-    return null;
-  }
-
-  /// Releases the slot of the call that was polled last, before its response.
-  void releasePolled() {
-    if (polled != null) {
-      polled.release();
-      polled = null;
+    if (call == null) {
+      next.release();
+    } else {
+      taker.accept(call, next::release);
     }
   }
 
   /// Fails the waiting calls. Each slot that this frees makes the next one ready.
   void failAll(Failure failure) {
-    polled = null;
     queue.revoke(0);
     for (Entry next = ready.poll(); next != null; next = ready.poll()) {
       if (next.claim()) {

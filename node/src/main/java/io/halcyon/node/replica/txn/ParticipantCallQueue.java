@@ -19,6 +19,7 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -223,15 +224,12 @@ public final class ParticipantCallQueue {
         || request instanceof Request.Refresh;
   }
 
-  /// Returns the next large call whose turn has come. Null if there is none, or it was refused. A
+  /// Passes on the next large call whose turn has come, unless there is none or it is refused. A
   /// dropped resolution is sent again by its coordinator, or left to the sweeper.
-  public @Nullable ParticipantCall pollLarge() {
-    return large.poll();
-  }
-
-  /// Releases the slot of the last large call, which has proposed nothing.
-  public void releaseLarge() {
-    large.releasePolled();
+  ///
+  /// @param taker also gets an action that releases the call's slot before its response
+  public void pollLarge(BiConsumer<ParticipantCall, Runnable> taker) {
+    large.poll(taker);
   }
 
   public void failAll(Failure failure) {

@@ -86,13 +86,18 @@ public final class ParticipantHost {
   private final Map<Long, ParticipantCall> calls = new HashMap<>();
   private final StoredShardState state;
 
+  /// @param releaseSlot that of the large call which caused the read; null for other calls
+  private record CompletedRead(Input.ReadDone input, @Nullable Runnable releaseSlot) {}
+
   // Filled by the read pool.
-  private final Queue<Input.ReadDone> readsDone = new ConcurrentLinkedQueue<>();
+  private final Queue<CompletedRead> readsDone = new ConcurrentLinkedQueue<>();
   private final Deque<List<? extends Input>> pendingInputs = new ArrayDeque<>();
   private final IntentIndex intents;
   // The entry whose completion is being processed. Calls that get their response meanwhile have
   // waited for it.
   private @Nullable InFlightEntry completing;
+  // Set during a step for a large call, until that starts a read.
+  private @Nullable Runnable releaseSlot;
   private long lastCall;
   private int proposalsInLog;
 
@@ -205,6 +210,24 @@ public final class ParticipantHost {
     }
   }
 
+  /// Submits a call that holds a slot among the {@link LargeCalls}.
+  ///
+  /// @param release called once the call waits for neither the disk nor the log, as in a lock wait
+  public void submitLarge(ParticipantCall call, Runnable release) {
+    stepWithSlot(() -> submit(List.of(call)), release);
+  }
+
+  private void stepWithSlot(Runnable step, Runnable release) {
+    int ready = proposals.readyCount();
+    releaseSlot = release;
+    step.run();
+    boolean reads = releaseSlot == null;
+    releaseSlot = null;
+    if (!reads && proposals.readyCount() == ready) {
+      release.run();
+    }
+  }
+
   private @Nullable Failure checkRoom(ParticipantCall call) {
     if (calls.size() >= config.queuedOpsMax()) {
       return new Failure.Overloaded(
@@ -295,9 +318,11 @@ public final class ParticipantHost {
 
   /// Passes one completed read to the participant, and returns whether there are more.
   public boolean completeRead() {
-    Input done = readsDone.poll();
-    if (done != null) {
-      step(done);
+    CompletedRead done = readsDone.poll();
+    if (done != null && done.releaseSlot != null) {
+      stepWithSlot(() -> step(done.input), done.releaseSlot);
+    } else if (done != null) {
+      step(done.input);
     }
     return !readsDone.isEmpty();
   }
@@ -347,11 +372,14 @@ public final class ParticipantHost {
           responder.respond(call, reply, completing, retry);
         }
       }
-      case Effect.Read(var read) ->
-          environment.readInBackground(() -> {
-            state.run(read);
-            readsDone.add(new Input.ReadDone(read));
-          });
+      case Effect.Read(var read) -> {
+        Runnable release = releaseSlot;
+        releaseSlot = null;
+        environment.readInBackground(() -> {
+          state.run(read);
+          readsDone.add(new CompletedRead(new Input.ReadDone(read), release));
+        });
+      }
       case Effect.Drop drop -> fail(drop.call(), role.notLeader());
       case Effect.Refuse refuse -> fail(refuse.call(), refuse.failure());
       case Effect.RenewBound _ -> environment.renewBound();

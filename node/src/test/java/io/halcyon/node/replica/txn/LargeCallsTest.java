@@ -63,8 +63,9 @@ class LargeCallsTest {
     shard.settle();
   }
 
+  /// Returns so many keys that a call's records are read on the read pool.
   private static String[] keys(String prefix) {
-    return IntStream.range(0, 200).mapToObj(i -> prefix + (1_000 + i)).toArray(String[]::new);
+    return IntStream.range(0, 300).mapToObj(i -> prefix + (1_000 + i)).toArray(String[]::new);
   }
 
   private static Request chunk(String prefix) {
@@ -90,6 +91,17 @@ class LargeCallsTest {
     assertThat(noisy).allMatch(Answer::succeeded);
     assertThat(quiet.succeeded()).isTrue();
     assertThat(queue.running()).isZero();
+  }
+
+  @Test
+  void aChunkKeepsItsSlotWhileItsRecordsAreRead() {
+    shard.holdDisk();
+    sendChunks(10);
+
+    shard.evaluate();
+
+    assertThat(queue.running()).isOne();
+    assertThat(queue.waiting()).isEqualTo(9);
   }
 
   @Test
