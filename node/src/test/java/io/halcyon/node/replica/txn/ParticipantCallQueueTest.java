@@ -94,7 +94,7 @@ class ParticipantCallQueueTest {
 
       assertThat(outcomes)
           .containsExactly(
-              "lock DeadlineExceeded", "abandoned DeadlineExceeded", "late DeadlineExceeded");
+              "abandoned DeadlineExceeded", "lock DeadlineExceeded", "late DeadlineExceeded");
       assertThat(shard.transact(1, lock(txn("other"), "k", "a1", "b1")).response())
           .isInstanceOf(Response.Locked.class);
     }
