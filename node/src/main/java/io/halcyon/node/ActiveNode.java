@@ -6,7 +6,6 @@ import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
-import io.halcyon.core.tenant.FairQueue;
 import io.halcyon.node.cluster.ClusterView;
 import io.halcyon.node.cluster.SystemLeaderCalls;
 import io.halcyon.node.floor.AggregationService;
@@ -85,7 +84,6 @@ final class ActiveNode implements AutoCloseable {
   private final Runnable unsubscribe;
   private volatile @Nullable SystemLeader systemLeader;
   private volatile @Nullable SystemShard systemShard;
-  private final ScanThreads scanThreads;
   private final ReplicaReconciler reconciler;
   private final ReplicaRepairer repairs;
   private final TokenSteps tokenSteps;
@@ -99,7 +97,6 @@ final class ActiveNode implements AutoCloseable {
     this.identity = identity;
     this.resources = resources;
     this.clock = resources.clock();
-    this.scanThreads = ScanThreads.ofMachine(clock.physical());
     Incarnation self = identity.self();
     this.floor = new FloorKeeper(new QuorumFloor(self.node()), clock, new PeerClockExchange());
     this.timestampLeases =
@@ -305,10 +302,6 @@ final class ActiveNode implements AutoCloseable {
     return identity;
   }
 
-  FairQueue scanQueue() {
-    return scanThreads.queue().queue();
-  }
-
   ReplicaSet replicas() {
     return replicas;
   }
@@ -469,6 +462,7 @@ final class ActiveNode implements AutoCloseable {
   /// Updates the rest of the node when a replica is opened or deleted.
   private final class ReconcilerCallbacks implements ReplicaReconciler.Callbacks {
     private final ReplicaMemory memory = ReplicaMemory.ofHeap(() -> replicas.all().size());
+    private final ScanThreads scanThreads = ScanThreads.ofMachine(clock.physical());
 
     @Override
     public ReplicaContext context() {

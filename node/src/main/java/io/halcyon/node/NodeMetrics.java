@@ -193,7 +193,13 @@ final class NodeMetrics implements AutoCloseable {
         value ->
             () -> {
               ActiveNode active = node.get();
-              return active == null ? 0 : value.applyAsDouble(active.scanQueue());
+              // All replicas share the queue.
+              return active == null
+                  ? 0
+                  : active.replicas().all().stream()
+                      .findAny()
+                      .map(replica -> value.applyAsDouble(replica.scanQueue().queue()))
+                      .orElse(0.0);
             };
     gauge(
         "halcyon.node.scan.queue.waiting",

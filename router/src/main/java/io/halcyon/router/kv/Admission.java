@@ -45,8 +45,8 @@ public final class Admission {
     this.memory = new MemoryPool(config.bytesMax());
   }
 
-  /// Admits a new operation. If it is admitted, the caller must call {@link #release(int)} once with the
-  /// same size.
+  /// Admits a new operation. If it is admitted, the caller must call {@link #release(int)} once
+  /// with the same size.
   ///
   /// @return null if admitted, otherwise the failure
   public @Nullable Failure admit(int size) {

@@ -60,7 +60,8 @@ public final class KvRequestHandler {
   public void submit(OpRequest request, KeyGuard guard, Completion completion) {
     AdmittedOperation admitted = new AdmittedOperation(request, guard, completion);
     Failure rateLimited = guard.checkRateLimit();
-    Failure refused = rateLimited == null ? admission.admit(admitted.tenant, admitted.size) : rateLimited;
+    Failure refused =
+        rateLimited == null ? admission.admit(admitted.tenant, admitted.size) : rateLimited;
     if (refused != null) {
       events.failed(admitted.operation, refused, 0);
       admitted.usage.called(0, false);

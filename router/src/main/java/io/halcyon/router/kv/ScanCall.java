@@ -170,7 +170,8 @@ final class ScanCall {
   }
 
   private void send(PieceRequest pieceRequest) {
-    byte[] body = completion.encodeRead(Call.newBuilder().setShardScan(pieceRequest.piece()).build());
+    byte[] body =
+        completion.encodeRead(Call.newBuilder().setShardScan(pieceRequest.piece()).build());
     Completion whenDone =
         completion.forSubRequest(
             answer -> received(pieceRequest, answer),

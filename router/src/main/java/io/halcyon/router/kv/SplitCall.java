@@ -36,7 +36,11 @@ final class SplitCall {
   private int rounds;
   private @Nullable Failure failure;
 
-  SplitCall(Dispatcher dispatcher, MultiKeyRead read, long deadlineNanos, KvRequestHandler.AdmittedOperation completion) {
+  SplitCall(
+      Dispatcher dispatcher,
+      MultiKeyRead read,
+      long deadlineNanos,
+      KvRequestHandler.AdmittedOperation completion) {
     this.dispatcher = dispatcher;
     this.read = read;
     this.deadlineNanos = deadlineNanos;

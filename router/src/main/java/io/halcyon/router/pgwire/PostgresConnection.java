@@ -269,12 +269,7 @@ final class PostgresConnection implements OpenSession.Control {
     try (var _ = sql.access().acquireSessionSlot(caller);
         OpenSession open =
             sql.session(
-                caller,
-                connection,
-                parameters.database(),
-                parameters.settings(),
-                processId,
-                this);
+                caller, connection, parameters.database(), parameters.settings(), processId, this);
         var _ = server.admit(open.session())) {
       SqlSession opened = open.session();
       session = opened;

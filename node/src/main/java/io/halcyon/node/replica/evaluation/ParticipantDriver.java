@@ -117,8 +117,8 @@ public final class ParticipantDriver {
     } while (!executor.isSliceOver());
   }
 
-  /// Passes one large call to the participant, on the pool. Short calls go first, but
-  /// only for a few steps in a row.
+  /// Passes one large call to the participant, on the pool. Short calls go first, but only for a
+  /// few steps in a row.
   private void deliverLargeCall() {
     if (!callQueue.hasLarge()
         || (callQueue.hasShort() && ++yieldedSteps <= YIELDED_STEPS_MAX)

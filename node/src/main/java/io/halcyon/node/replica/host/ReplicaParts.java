@@ -273,7 +273,8 @@ final class ReplicaParts {
             executors,
             config.queuedOpsMax()),
         new Exports(role, data, clock, participant, resolvedTimestamps),
-        new Fragments(role, data, clock, floor, lease, metrics, internalWrites, participant, scanThreads),
+        new Fragments(
+            role, data, clock, floor, lease, metrics, internalWrites, participant, scanThreads),
         new ScanDivider(role, data, scanThreads));
   }
 

@@ -26,8 +26,8 @@ public final class ScanThreads {
     return new ScanThreads(Machine.current().cores(), clock);
   }
 
-  /// Returns the number of cores that evaluate no page; 0 while the process lacks CPU. One is
-  /// left to short requests while several tenants are active.
+  /// Returns the number of cores that evaluate no page; 0 while the process lacks CPU. One is left
+  /// to short requests while several tenants are active.
   int idle() {
     int usable = isShared() ? cores - 1 : cores;
     return clock.slowdown() > 1 ? 0 : Math.max(0, usable - busy.get());

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The chunks of large commits wait among the {@link LargeCalls}, undecoded, so that they delay
 /// neither the event loop nor short calls. So do large reads and locks while several tenants are
-/// active. The protocol tolerates that reordering as it does the network's.
-/// Reads, locks and chunks whose caller has given up are dropped.
+/// active. The protocol tolerates that reordering as it does the network's. Reads, locks and chunks
+/// whose caller has given up are dropped.
 ///
 /// Thread-safe.
 public final class ParticipantCallQueue {

@@ -186,7 +186,8 @@ public final class ProgramExecutor {
       return () -> {};
     }
     ProgramExecution execution =
-        new ProgramExecution(this, program, driver, dispatcher.pool().newReservation(CurrentTenant.get()), reply);
+        new ProgramExecution(
+            this, program, driver, dispatcher.pool().newReservation(CurrentTenant.get()), reply);
     execution.start();
     return execution::cancel;
   }

@@ -86,7 +86,9 @@ public final class TransactionSession {
     boolean checkWriteBacklog = request.hasPut() && sentBytes < bytes;
     sentBytes += bytes;
     Failure refusal =
-        isRollback || early != null ? early : sessions.admit(guard.tenant(), bytes, checkWriteBacklog);
+        isRollback || early != null
+            ? early
+            : sessions.admit(guard.tenant(), bytes, checkWriteBacklog);
     Received received = new Received(request, isRollback || refusal != null ? 0 : bytes, refusal);
     strand.execute(() -> enqueue(received));
   }

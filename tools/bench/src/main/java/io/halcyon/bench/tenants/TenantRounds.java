@@ -7,7 +7,6 @@ import io.halcyon.bench.report.Table.Column;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -25,6 +24,8 @@ import org.HdrHistogram.Histogram;
 record TenantRounds(List<Sql> noisy, List<Sql> quiet, int rows, ExecutorService threads) {
   /// Lets the servers forget the other tenant before one runs alone.
   private static final Duration SETTLE = Duration.ofMillis(1_500);
+
+  private static final List<Neighbour> KINDS = List.of(Neighbour.values());
 
   private static final List<Column> COLUMNS =
       List.of(
@@ -77,11 +78,11 @@ record TenantRounds(List<Sql> noisy, List<Sql> quiet, int rows, ExecutorService 
 
   private static List<Object> cells(String name, List<Histogram> measured, List<Histogram> idle) {
     List<Object> cells = new ArrayList<>(List.of(name));
-    for (Neighbour kind : Neighbour.values()) {
-      Histogram nanos = measured.get(kind.ordinal());
+    for (int i = 0; i < KINDS.size(); i++) {
+      Histogram nanos = measured.get(i);
       cells.add(String.format(Locale.ROOT, "%.1f / %.1f", millis(nanos, 50), millis(nanos, 99)));
-      if (kind != Neighbour.CONSTANT) {
-        cells.add(millis(nanos, 99) / millis(idle.get(kind.ordinal()), 99));
+      if (KINDS.get(i) != Neighbour.CONSTANT) {
+        cells.add(millis(nanos, 99) / millis(idle.get(i), 99));
       }
     }
     return cells;
@@ -112,9 +113,8 @@ record TenantRounds(List<Sql> noisy, List<Sql> quiet, int rows, ExecutorService 
   }
 
   private List<Future<Histogram>> startQuiet(long deadlineNanos, boolean paced) {
-    return Arrays.stream(Neighbour.values())
-        .map(
-            kind -> threads.submit(() -> kind.run(quiet.get(kind.ordinal()), deadlineNanos, paced)))
+    return IntStream.range(0, KINDS.size())
+        .mapToObj(i -> threads.submit(() -> KINDS.get(i).run(quiet.get(i), deadlineNanos, paced)))
         .toList();
   }
 

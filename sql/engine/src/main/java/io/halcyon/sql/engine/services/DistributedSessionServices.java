@@ -4,7 +4,6 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.auth.audit.SessionAudit;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.Limit;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Limit;
 import io.halcyon.sql.catalog.TableDescriptor;

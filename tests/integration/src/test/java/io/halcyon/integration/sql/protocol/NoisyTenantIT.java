@@ -7,7 +7,6 @@ import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.SqlOptions;
 import io.halcyon.client.SqlSession;
 import io.halcyon.core.testing.Eventually;
-import io.halcyon.testkit.Jdbc;
 import io.halcyon.proto.v1.SqlExecuteRequest;
 import io.halcyon.proto.v1.SqlGrpc;
 import io.halcyon.router.ListenConfig;
@@ -17,6 +16,7 @@ import io.halcyon.router.pgwire.PostgresConfig;
 import io.halcyon.router.sql.SqlConfig;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -153,7 +153,7 @@ class NoisyTenantIT {
   private void openSilentConnections(String address, int count) throws IOException {
     int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     for (int i = 0; i < count; i++) {
-      open.add(new Socket(InetAddress.getByName("127.0.0.1"), port));
+      open.add(new Socket(InetAddress.ofLiteral("127.0.0.1"), port));
     }
   }
 
@@ -219,7 +219,8 @@ class NoisyTenantIT {
         owner,
         "CREATE TABLE big (id int PRIMARY KEY, n int)",
         "INSERT INTO big SELECT g, 0 FROM generate_series(1, 1500) g");
-    Jdbc.run(quiet, "CREATE TABLE small (id int PRIMARY KEY, n int)", "INSERT INTO small SELECT 1, 0");
+    Jdbc.run(
+        quiet, "CREATE TABLE small (id int PRIMARY KEY, n int)", "INSERT INTO small SELECT 1, 0");
     List<Future<?>> writers = new ArrayList<>();
     for (int i = 0; i < 6; i++) {
       String address = i % 2 == 0 ? small.postgresAddress() : cluster.routerPostgresAddress();
