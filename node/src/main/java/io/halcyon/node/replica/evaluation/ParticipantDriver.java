@@ -117,8 +117,8 @@ public final class ParticipantDriver {
     } while (!executor.isSliceOver());
   }
 
-  /// Passes one large call to the participant, on the pool. Short calls go first, but
-  /// only for a few steps in a row.
+  /// Passes one large call to the participant, on the pool. Short calls go first, but only for a
+  /// few steps in a row.
   private void deliverLargeCall() {
     if (!callQueue.hasLarge()
         || (callQueue.hasShort() && ++yieldedSteps <= YIELDED_STEPS_MAX)
@@ -126,14 +126,13 @@ public final class ParticipantDriver {
       return;
     }
     yieldedSteps = 0;
-    ParticipantCall call = callQueue.pollLarge();
-    if (call != null) {
-      int proposals = host.readyCount();
-      deliver(call);
-      if (host.readyCount() == proposals) {
-        callQueue.releaseLarge();
+    callQueue.pollLarge((call, releaseSlot) -> {
+      if (host.accepts(call)) {
+        host.submitLarge(call, releaseSlot);
+      } else {
+        ParticipantResponder.fail(call, role.notLeader());
       }
-    }
+    });
   }
 
   private void deliver(ParticipantCall call) {

@@ -19,6 +19,7 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The chunks of large commits wait among the {@link LargeCalls}, undecoded, so that they delay
 /// neither the event loop nor short calls. So do large reads and locks while several tenants are
-/// active. The protocol tolerates that reordering as it does the network's.
-/// Reads, locks and chunks whose caller has given up are dropped.
+/// active. The protocol tolerates that reordering as it does the network's. Reads, locks and chunks
+/// whose caller has given up are dropped.
 ///
 /// Thread-safe.
 public final class ParticipantCallQueue {
@@ -70,6 +71,7 @@ public final class ParticipantCallQueue {
   public void transact(OpRequest request, Reply reply) {
     Failure refused = ParticipantPreconditions.checkLeader(role);
     if (request.bodyLength() == 0 && (refused == null || isAboutToServe(refused))) {
+      large.revokeOverdue();
       confirmUnlessResigning(reply);
     } else if (request.bodyLength() > Command.CALL_BYTES_MAX) {
       reply.fail(
@@ -222,15 +224,12 @@ public final class ParticipantCallQueue {
         || request instanceof Request.Refresh;
   }
 
-  /// Returns the next large call whose turn has come. Null if there is none, or it was refused. A
+  /// Passes on the next large call whose turn has come, unless there is none or it is refused. A
   /// dropped resolution is sent again by its coordinator, or left to the sweeper.
-  public @Nullable ParticipantCall pollLarge() {
-    return large.poll();
-  }
-
-  /// Releases the slot of the last large call, which has proposed nothing.
-  public void releaseLarge() {
-    large.releasePolled();
+  ///
+  /// @param taker also gets an action that releases the call's slot before its response
+  public void pollLarge(BiConsumer<ParticipantCall, Runnable> taker) {
+    large.poll(taker);
   }
 
   public void failAll(Failure failure) {

@@ -63,8 +63,9 @@ class LargeCallsTest {
     shard.settle();
   }
 
+  /// Returns so many keys that a call's records are read on the read pool.
   private static String[] keys(String prefix) {
-    return IntStream.range(0, 200).mapToObj(i -> prefix + (1_000 + i)).toArray(String[]::new);
+    return IntStream.range(0, 300).mapToObj(i -> prefix + (1_000 + i)).toArray(String[]::new);
   }
 
   private static Request chunk(String prefix) {
@@ -90,6 +91,17 @@ class LargeCallsTest {
     assertThat(noisy).allMatch(Answer::succeeded);
     assertThat(quiet.succeeded()).isTrue();
     assertThat(queue.running()).isZero();
+  }
+
+  @Test
+  void aChunkKeepsItsSlotWhileItsRecordsAreRead() {
+    shard.holdDisk();
+    sendChunks(10);
+
+    shard.evaluate();
+
+    assertThat(queue.running()).isOne();
+    assertThat(queue.waiting()).isEqualTo(9);
   }
 
   @Test
@@ -119,6 +131,22 @@ class LargeCallsTest {
     assertThat(shard.transact(1, lock(txn("next"), keys("a"))).response())
         .isInstanceOf(Response.Locked.class);
     assertThat(queue.running() + queue.waiting()).isZero();
+  }
+
+  @Test
+  void aProbeTakesBackASlotWhoseResponseIsDelayed() {
+    List<Answer> chunks = sendChunks(2);
+    shard.evaluate();
+    shard.pass(1_000);
+    assertThat(queue.waiting()).isOne();
+
+    shard
+        .replica(1)
+        .transact(new OpRequest(1, OpKind.TXN_CALL, 1, 1, 60_000, new byte[0], 0, 0), new Answer());
+
+    assertThat(queue.waiting()).isZero();
+    settle();
+    assertThat(chunks).allMatch(Answer::succeeded);
   }
 
   @Test
