@@ -7,7 +7,6 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
-import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -304,7 +303,7 @@ public final class TemporaryTables implements DdlTransaction.Temporary {
       overlayBase = null;
       overlay = null;
       rows.commitDefinitions(
-          current.stream().mapToLong(each -> DescriptorCodec.format(each).length).sum());
+          current.stream().mapToLong(each -> transaction.snapshot().bytesOf(each.id())).sum());
     }
     atCommit.keySet().removeIf(id -> transaction.snapshot().find(id) == null);
   }
