@@ -508,10 +508,10 @@ class WatchTest {
         int before = watches.count();
         heavy.getFirst().cancel();
         Eventually.holds("the watch has ended", () -> watches.count() < before);
-        open.get();
+        var _ = open.get();
       }
       try (var _ = CurrentTenant.enter(new Tenant(0, 2))) {
-        open.get();
+        var _ = open.get();
       }
     }
 
