@@ -11,7 +11,7 @@ import java.util.List;
 
 /// What format level 22 adds to the archives of {@link RecordedFormatIT}: the collation `C` that
 /// knows only ASCII letters, stored SQL with ids, the comment of a view's column, the settings of
-/// an index, a template, a schedule, and jobs at a destination.
+/// an index, a template, a schedule, jobs at a destination, a limit and an audit setting.
 final class LevelTwentyTwo {
   private static final SqlOptions DATABASE = SqlOptions.DEFAULT.in("twenty_two");
 
@@ -43,6 +43,11 @@ final class LevelTwentyTwo {
             CREATE FUNCTION twice(n int) RETURNS bigint RETURN 100
             """);
     cluster.update("CREATE DATABASE twenty_two_template IS_TEMPLATE true");
+    cluster.update(
+        """
+        ALTER DATABASE twenty_two_template SET halcyon.max_objects = 0;
+        ALTER DATABASE twenty_two_template SET pgaudit.log = write
+        """);
     cluster
         .with(DATABASE)
         .update("CREATE EXTENSION pg_cron; SELECT cron.schedule('never', '0 0 30 2 *', 'TABLE t')");
@@ -95,6 +100,10 @@ final class LevelTwentyTwo {
     assertThat(sql.query("SELECT datname FROM pg_database WHERE datistemplate"))
         .extracting(row -> row.getString(0))
         .containsExactly("twenty_two_template");
+    SqlClient limited = cluster.with(SqlOptions.DEFAULT.in("twenty_two_template"));
+    assertThat(limited.query("SHOW pgaudit.log").getFirst().getString(0)).isEqualTo("write");
+    assertThatThrownBy(() -> limited.update("CREATE TABLE t (n int)"))
+        .hasMessageContaining("halcyon.max_objects");
     // The scheduler lists a schedule only in the database that it was created in.
     Eventually.holds(
         "the schedule is active",
