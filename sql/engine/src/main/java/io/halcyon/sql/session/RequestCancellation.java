@@ -89,7 +89,7 @@ final class RequestCancellation {
     };
   }
 
-  /// Times the current statement by the tenant's limit, anew if that has changed. Called by the
+  /// Times the current statement by the tenant's limit, again if that has changed. Called by the
   /// session's thread.
   void followLimit() {
     if (!watching) {

@@ -253,7 +253,7 @@ class TenantLimitsIT {
     for (Future<?> session : sessions) {
       var _ = session.get();
     }
-    // Each router may use the room once, and a measurement misses commits that are under way.
+    // Each router may use the room once, and a measurement misses commits in progress.
     assertThat(Integer.parseInt(rows(here, "SELECT count(*) FROM t").getFirst()))
         .isBetween(1_500, 2 * 2_100 + 8 * 40);
   }

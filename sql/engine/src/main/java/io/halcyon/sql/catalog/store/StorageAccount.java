@@ -124,7 +124,7 @@ final class StorageAccount {
 
   /// Returns the stored bytes by a recent and precise measurement. May block.
   long exact() {
-    // The measurement that is under way may be a rough one.
+    // The measurement in progress may be a rough one.
     for (int tries = 0; tries < 2; tries++) {
       CompletableFuture<Boolean> awaited;
       synchronized (this) {
