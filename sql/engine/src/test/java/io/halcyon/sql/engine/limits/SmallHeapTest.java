@@ -66,8 +66,9 @@ public class SmallHeapTest {
     assertThat(sql.run("select length(repeat('x', 25000000) || 'y')")).containsExactly("25000001");
     savepointsThatAreNeverReleasedComeToAnEnd();
     idleSessionsKeepNothingOfTheirLastTransaction();
-    theCatalogComesToAnEnd("");
-    theCatalogComesToAnEnd("temporary");
+    theCatalogComesToAnEnd("", "the catalog would be too large");
+    // The pool of temporary tables is smaller than the catalog's capacity.
+    theCatalogComesToAnEnd("temporary", "temporary tables");
     aSampleOfWideRowsIsBounded(1, 20_000);
     aSampleOfWideRowsIsBounded(60, 200);
   }
@@ -93,14 +94,14 @@ public class SmallHeapTest {
     idle.forEach(session -> session.run("select 1"));
   }
 
-  private static void theCatalogComesToAnEnd(String kind) {
+  private static void theCatalogComesToAnEnd(String kind, String message) {
     SessionRunner session = new SessionRunner();
     String create = "create " + kind + " table t%d (a text default '" + "x".repeat(900_000) + "')";
     Answer.Failure refused = null;
     for (int i = 0; refused == null; i++) {
       refused = session.ask(create.formatted(i)).error();
     }
-    assertThat(refused.message()).isEqualTo("the catalog would be too large");
+    assertThat(refused.message()).contains(message);
     session.run("drop table t0");
     session.run(create.formatted(0));
   }
