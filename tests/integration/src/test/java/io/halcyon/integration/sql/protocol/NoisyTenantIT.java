@@ -171,8 +171,12 @@ class NoisyTenantIT {
               .execute(as("noisy", "SELECT pg_sleep(600)").build());
     }
     String noisy = " FROM pg_stat_activity WHERE usename = 'noisy' AND state = 'active'";
+    // A session on the small router would take one of the slots that the calls are to fill.
+    Connection observer = connect(cluster.routerPostgresAddress(), "halcyon");
     Eventually.isEqualTo(
-        "the sleeping calls", () -> caller.value("SELECT count(*)" + noisy), "" + LONE_SHARE);
+        "the sleeping calls",
+        () -> Jdbc.rows(observer, "SELECT count(*)" + noisy),
+        List.of("" + LONE_SHARE));
     caller.fails("53300", as("noisy", "SELECT 1"));
 
     HalcyonClient client = HalcyonClient.connect(small.grpcAddress());
