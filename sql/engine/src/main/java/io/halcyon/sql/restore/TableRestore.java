@@ -15,16 +15,19 @@ import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.SavedCatalog;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
+import io.halcyon.sql.catalog.store.StorageMeter;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.reference.TextResolver;
 import io.halcyon.sql.storage.LockingAccess;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageReads;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +45,7 @@ public final class TableRestore {
 
   private final SavedCatalog saved;
   private final RestoreScope scope;
+  private final Function<StorageReads, CatalogSnapshot> catalogs;
 
   /// @param names the table names, as written in SQL; empty to restore everything
   public TableRestore(SavedCatalog saved, List<String> names) {
@@ -49,13 +53,20 @@ public final class TableRestore {
   }
 
   public TableRestore(SavedCatalog saved, RestoreScope scope) {
+    this(saved, scope, CatalogStore::load);
+  }
+
+  /// @param catalogs reads the cluster's whole catalog as a transaction sees it
+  public TableRestore(
+      SavedCatalog saved, RestoreScope scope, Function<StorageReads, CatalogSnapshot> catalogs) {
+    this.catalogs = catalogs;
     this.saved = saved.withInvalidIndexes();
     this.scope = scope;
   }
 
   /// Returns notes for the user about what the restore omits or changes.
   public List<String> notes(Storage storage) {
-    CatalogSnapshot target = storage.readSnapshot(CatalogStore::load);
+    CatalogSnapshot target = storage.readSnapshot(catalogs::apply);
     SelectedObjects selected = selectObjects(target);
     List<Descriptor> objects = selected.objects();
     List<String> notes = new ArrayList<>();
@@ -86,7 +97,7 @@ public final class TableRestore {
     if (saved.needsFinalizedCluster()) {
       storage.requireFinalized("restoring a backup of cluster version " + Finalization.AFTER);
     }
-    CatalogSnapshot target = storage.readSnapshot(CatalogStore::load);
+    CatalogSnapshot target = storage.readSnapshot(catalogs::apply);
     List<Descriptor> objects = selectObjects(target).objects();
     return new RestoredPlacement(saved.snapshot(), target, objects, scope.isAll())
         .allocateShadowIds(storage, Renumbering.storageIdsOf(objects));
@@ -112,14 +123,16 @@ public final class TableRestore {
   /// The loaded keys, as {@link #inspect} has found them.
   public static final class Loaded {
     private final Map<Integer, Integer> storageIds;
+    private final Storage storage;
     private final int clusterVersion;
     private final @Nullable OidReferences references;
     private final List<OidRows> oidRows = new ArrayList<>();
 
     /// @param references null if no OID changes
     private Loaded(
-        Map<Integer, Integer> storageIds, int clusterVersion, @Nullable OidReferences references) {
-      this.clusterVersion = clusterVersion;
+        Map<Integer, Integer> storageIds, Storage storage, @Nullable OidReferences references) {
+      this.storage = storage;
+      this.clusterVersion = storage.clusterVersion();
       this.storageIds = storageIds;
       this.references = references;
     }
@@ -131,14 +144,14 @@ public final class TableRestore {
   /// @param storageIds the result of {@link #begin}
   /// @throws SqlError if an OID cannot keep its meaning
   public Loaded inspect(Storage storage, Map<Integer, Integer> storageIds) {
-    CatalogSnapshot target = storage.readSnapshot(CatalogStore::load);
+    CatalogSnapshot target = storage.readSnapshot(catalogs::apply);
     if (scope.isAll() || isFinished(target, storageIds)) {
-      return new Loaded(storageIds, storage.clusterVersion(), null);
+      return new Loaded(storageIds, storage, null);
     }
     SelectedObjects selected = selectLoaded(target, storageIds);
     CatalogSnapshot backup = saved.snapshot();
     var references = new OidReferences(backup, target, selected.objects(), selected.existingIds());
-    Loaded loaded = new Loaded(storageIds, storage.clusterVersion(), references);
+    Loaded loaded = new Loaded(storageIds, storage, references);
     loaded.oidRows.addAll(
         OidRows.findAll(
             storage, backup, selected.objects(), storageIds, references, OID_REMEDY, () -> {}));
@@ -169,7 +182,7 @@ public final class TableRestore {
   /// @throws SqlError if the tables can no longer be restored into the cluster
   public List<Integer> finish(LockingAccess transaction, Loaded loaded) {
     Map<Integer, Integer> storageIds = loaded.storageIds;
-    CatalogSnapshot current = CatalogStore.load(transaction);
+    CatalogSnapshot current = catalogs.apply(transaction);
     if (isFinished(current, storageIds)) {
       return List.of();
     }
@@ -219,8 +232,11 @@ public final class TableRestore {
       }
     }
     loaded.oidRows.forEach(rows -> rows.rewrite(transaction, edit.snapshot(), renumbering));
+    List<Integer> tables =
+        objects.stream().filter(TableDescriptor.class::isInstance).map(Descriptor::id).toList();
+    StorageMeter.requireRoomForRestored(loaded.storage, current, edit.snapshot(), tables);
     edit.write(transaction, loaded.clusterVersion, _ -> false);
-    return objects.stream().filter(TableDescriptor.class::isInstance).map(Descriptor::id).toList();
+    return tables;
   }
 
   private static boolean references(CatalogSnapshot catalog, int number) {

@@ -91,10 +91,8 @@ public final class Settings {
       if (name.equalsIgnoreCase(SetRole.AUTHORIZATION) && !value.equals(user)) {
         throw SqlError.unsupported("session_authorization as a connection parameter");
       }
-      if (StoredSettings.isUsable(name)) {
-        set(name, StoredSettings.usable(name, value));
-        initial.put(name, get(name));
-      }
+      set(name, StoredSettings.usable(name, value));
+      initial.put(name, get(name));
     });
     connectionSettings = assigned;
     assigned = Set.of();
@@ -230,7 +228,8 @@ public final class Settings {
       // As in PostgreSQL, a SECURITY DEFINER function sees the status of its caller's session.
       return superuser.test(ofSession()) ? "on" : "off";
     }
-    if (Limit.named(name) instanceof Limit limit) {
+    Limit limit = Limit.named(name);
+    if (limit != null) {
       return LimitSettings.shown(limit, limits.get(), values.get(name));
     }
     if (SystemSettingRules.isOfRouter(name) && !applied.ofRouter().isEmpty()) {
@@ -406,10 +405,8 @@ public final class Settings {
     outerLocal.putAll(beforeLocal);
     try {
       own.forEach((name, value) -> {
-        if (StoredSettings.isUsable(name)) {
-          outer.put(name, valueIn(values, name));
-          setLocal(name, StoredSettings.usable(name, value));
-        }
+        outer.put(name, valueIn(values, name));
+        setLocal(name, StoredSettings.usable(name, value));
       });
       return work.get();
     } finally {

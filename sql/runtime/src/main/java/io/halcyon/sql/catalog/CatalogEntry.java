@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// One version of one object in {@link CatalogObjects}. A table that {@link DecodedTables} evicts is
-/// kept as a {@link PackedTable}, and decoded on its next use. It keeps its identity for as long as
-/// anything refers to it. Thread-safe.
+/// One version of one object in {@link CatalogObjects}. A table that {@link DecodedTables} evicts
+/// is kept as a {@link PackedTable}, and decoded on its next use. It keeps its identity for as long
+/// as anything refers to it. Thread-safe.
 final class CatalogEntry {
   /// This object, and the header of a packed table with its weak reference.
   private static final int OWN_BYTES = 48;
@@ -23,8 +23,12 @@ final class CatalogEntry {
 
   final int id;
   final int database;
+
   /// The estimated memory of the object and its index entries, with a table packed.
   final int bytes;
+
+  /// The estimated memory of a table while it is decoded; 0 for an object that is never packed.
+  final int decodedBytes;
 
   private final Map<Integer, SqlType> types;
   private volatile @Nullable Descriptor decoded;
@@ -56,8 +60,9 @@ final class CatalogEntry {
             ? PACKED_BYTES + size.packed()
             : size.decoded() * (object instanceof UserDefinedType ? 2 : 1);
     this.bytes = (int) Math.min(sum, Integer.MAX_VALUE);
+    this.decodedBytes = packable ? (int) Math.min(size.decoded(), Integer.MAX_VALUE) : 0;
     if (packable) {
-      DecodedTables.add(this, size.decoded());
+      DecodedTables.add(this);
     }
   }
 
@@ -103,7 +108,7 @@ final class CatalogEntry {
       }
       decoded = object;
     }
-    DecodedTables.add(this, new DescriptorSize(object).decoded());
+    DecodedTables.add(this);
     return object;
   }
 

@@ -7,9 +7,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
-/// Finds the visible objects with a property through the catalog's indexes, so that the cost is that
-/// of the result. Lists are sorted by id. Immutable.
+/// Finds the visible objects with a property through the catalog's indexes, so that the cost is
+/// that of the result. Lists are sorted by id. Immutable.
 public final class CatalogLookups {
   private final CatalogSnapshot catalog;
 
@@ -20,6 +21,11 @@ public final class CatalogLookups {
   /// Returns the objects of the catalog's database, without those that all databases share.
   public List<Descriptor> ownObjects() {
     return catalog.lookUp(Lookup.DATABASE, catalog.database().id());
+  }
+
+  /// Returns a role, database or tablespace; null for any other id, whose object stays packed.
+  public @Nullable Descriptor findShared(int id) {
+    return catalog.isShared(id) ? catalog.find(id) : null;
   }
 
   public List<TableDescriptor> tablesWithInvalidIndexes() {

@@ -8,6 +8,7 @@ import io.halcyon.bench.report.Quartiles;
 import io.halcyon.bench.report.Table;
 import io.halcyon.bench.report.Table.Column;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -111,8 +113,8 @@ public final class DatabasesCommand implements Callable<Integer> {
     require(ProcessUsage.hasThreadTimes(), "CPU time per thread needs Linux's /proc");
     try (KeptCluster small = new KeptCluster(script, directory(few), jvmFlags);
         KeptCluster large = new KeptCluster(script, directory(many), jvmFlags)) {
-      load(small, few);
       load(large, many);
+      load(small, few);
       return rounds == 0 || compare(small, large) ? 0 : MISSED;
     }
   }
@@ -121,19 +123,15 @@ public final class DatabasesCommand implements Callable<Integer> {
     return data.toAbsolutePath().resolve("%dx%d-on-%d".formatted(databases, tables, nodes));
   }
 
-  private void load(KeptCluster cluster, int databases) throws IOException, SQLException {
-    cluster.startNodes(nodes);
-    cluster.startRouter();
-    cluster.locate();
-    try (Sql admin = cluster.admin()) {
-      // Tenants are loaded in order, so only the last one can be incomplete.
-      long found = cluster.count("halcyon", "pg_database where datname like 'tenant%'");
-      for (int i = (int) Math.max(0, found - 1); i < databases; i++) {
-        new TenantSchema(i, tables).load(cluster, admin);
-        if ((i + 1) % 50 == 0) {
-          spec.commandLine().getErr().printf("%d of %d databases%n", i + 1, databases).flush();
-        }
-      }
+  private void load(KeptCluster cluster, int databases)
+      throws IOException, InterruptedException, SQLException {
+    cluster.start(nodes);
+    PrintWriter err = spec.commandLine().getErr();
+    IntConsumer progress = done -> err.printf("%d of %d databases%n", done, databases).flush();
+    // The longer load would leave its nodes with warmer code.
+    if (new TenantLoader(cluster, tables).load(databases, progress) && rounds > 0) {
+      cluster.stop();
+      cluster.start(nodes);
     }
   }
 
@@ -165,12 +163,11 @@ public final class DatabasesCommand implements Callable<Integer> {
 
   /// Also gives both routers equally cold code.
   private double restartSeconds(KeptCluster cluster) throws IOException, SQLException {
-    TenantSchema tenant = new TenantSchema(0, tables);
     cluster.stopRouter();
     long start = System.nanoTime();
     cluster.startRouter();
-    try (Sql sql = cluster.sql(tenant.name())) {
-      sql.expect("select count(*) from " + tenant.table(0), List.of(0L));
+    try (Sql sql = cluster.sql(TenantLoader.name(0))) {
+      sql.expect("select count(*) from " + TenantLoader.FIRST_TABLE, List.of(0L));
     }
     double seconds = Waits.secondsSince(start);
     cluster.locate();
@@ -208,7 +205,11 @@ public final class DatabasesCommand implements Callable<Integer> {
       row(table, each.getKey() + ", ms", before, after);
       met &= after <= ratioMax * before;
     }
-    row(table, "servers' CPU for all of these, ms", smallCpu * 1e3 / rounds, largeCpu * 1e3 / rounds);
+    row(
+        table,
+        "servers' CPU for all of these, ms",
+        smallCpu * 1e3 / rounds,
+        largeCpu * 1e3 / rounds);
     return met;
   }
 

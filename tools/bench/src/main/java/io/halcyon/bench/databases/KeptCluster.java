@@ -1,9 +1,5 @@
 package io.halcyon.bench.databases;
 
-import java.sql.ResultSet;
-import java.sql.Statement;
-import java.sql.DriverManager;
-import java.sql.Connection;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.halcyon.bench.cluster.Sql;
@@ -30,9 +26,8 @@ final class KeptCluster implements AutoCloseable {
   private final Path script;
   private final Path directory;
   private final List<String> jvmFlags;
-  // The servers are no children of this process.
-  private final Thread stopAtExit = Thread.ofPlatform().unstarted(this::stop);
   private final List<Long> nodePids = new ArrayList<>();
+  private volatile boolean started;
   private long routerPid;
   private String postgres = "";
 
@@ -40,13 +35,17 @@ final class KeptCluster implements AutoCloseable {
     this.script = script;
     this.directory = directory;
     this.jvmFlags = List.copyOf(jvmFlags);
-    Runtime.getRuntime().addShutdownHook(stopAtExit);
+    // The servers are no children of this process.
+    Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(this::stop));
   }
 
-  /// Starts the nodes. `cluster start` has one set of flags, so the router is started separately.
-  void startNodes(int nodes) {
+  /// `cluster start` has one set of flags, so the router is started again with its own.
+  void start(int nodes) throws IOException {
+    started = true;
     var _ = cluster(NODE_FLAGS, "start", "--nodes", Integer.toString(nodes));
     stopRouter();
+    startRouter();
+    locate();
   }
 
   void stopRouter() {
@@ -77,21 +76,15 @@ final class KeptCluster implements AutoCloseable {
 
   /// Connects to a database as the role of the same name.
   Sql sql(String tenant) throws SQLException {
-    return new Sql(url(tenant));
+    return new Sql(url(tenant, tenant));
   }
 
-  /// Counts the rows of a `FROM` clause in a tenant's database.
-  long count(String tenant, String from) throws SQLException {
-    try (Connection connection = DriverManager.getConnection(url(tenant));
-        Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery("select count(*) from " + from)) {
-      rows.next();
-      return rows.getLong(1);
-    }
+  Sql adminIn(String database) throws SQLException {
+    return new Sql(url(database, "halcyon"));
   }
 
-  private String url(String tenant) {
-    return "jdbc:postgresql://%s/%s?user=%s".formatted(postgres, tenant, tenant);
+  private String url(String database, String user) {
+    return "jdbc:postgresql://%s/%s?user=%s".formatted(postgres, database, user);
   }
 
   /// Returns the CPU seconds of all servers so far, without their JIT compilers.
@@ -135,13 +128,15 @@ final class KeptCluster implements AutoCloseable {
     return new ScriptLaunch(script, flags, _ -> List.of()).run("", command.toArray(String[]::new));
   }
 
-  private void stop() {
-    var _ = cluster(List.of(), "stop");
+  void stop() {
+    if (started) {
+      var _ = cluster(List.of(), "stop");
+      started = false;
+    }
   }
 
   @Override
   public void close() {
     stop();
-    Runtime.getRuntime().removeShutdownHook(stopAtExit);
   }
 }

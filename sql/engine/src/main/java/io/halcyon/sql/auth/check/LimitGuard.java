@@ -18,13 +18,12 @@ import io.halcyon.sql.catalog.store.Memberships;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.settings.AuditSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Checks the catalog change of one statement against limits, and refuses the changes by which a
 /// tenant would escape them (docs/reference/tenant-limits.md#who-can-change-a-limit).
@@ -71,8 +70,8 @@ public final class LimitGuard {
     ObjectCounts.requireWithinLimits(before, edit.snapshot());
   }
 
-  /// The previous release would ignore limits and audit settings. It accepts `temp_file_limit`, so
-  /// that stays accepted.
+  /// The previous release would ignore limits. It accepts `temp_file_limit`, so that stays
+  /// accepted.
   private static void requireNoNewLimit(DescriptorDiff change, ClusterVersionSource cluster) {
     Limits now = Limits.of(change.newDescriptor());
     for (Limit limit : Limit.ALL) {
@@ -82,21 +81,6 @@ public final class LimitGuard {
         cluster.requireFinalized(limit.setting());
       }
     }
-    List<Map.Entry<String, String>> old = storedSettings(change.oldDescriptor());
-    for (Map.Entry<String, String> setting : storedSettings(change.newDescriptor())) {
-      if (AuditSettings.isName(setting.getKey()) && !old.contains(setting)) {
-        cluster.requireFinalized(setting.getKey());
-      }
-    }
-  }
-
-  private static List<Map.Entry<String, String>> storedSettings(@Nullable Descriptor holder) {
-    return switch (holder) {
-      case RoleDescriptor role -> List.copyOf(role.settings().entrySet());
-      case DatabaseDescriptor database ->
-          database.settings().values().stream().flatMap(each -> each.entrySet().stream()).toList();
-      case null, default -> List.of();
-    };
   }
 
   private void check(DescriptorDiff change) {
@@ -104,7 +88,10 @@ public final class LimitGuard {
     switch (change.newDescriptor()) {
       case null -> requireReleasable(change.latest(), "drop");
       case RoleDescriptor role when old == null -> inherit(role);
-      case RoleDescriptor role -> checkOwnership(change.oldRole(), role);
+      case RoleDescriptor role -> {
+        checkOwnership(change.oldRole(), role);
+        checkLogin(change.oldRole(), role);
+      }
       case DatabaseDescriptor created when old == null -> inherit(created);
       // No role records the objects of the first role.
       case Descriptor created when old == null -> requireLimitedOwner(created, actors);
@@ -142,6 +129,25 @@ public final class LimitGuard {
         .filter(owned -> owned instanceof DatabaseDescriptor && owned.id() != except)
         .map(Limits::of)
         .toList();
+  }
+
+  /// A role with `CREATEROLE` could otherwise log in as one that is limited less.
+  private void checkLogin(RoleDescriptor old, RoleDescriptor now) {
+    if (Lists.any(actors, actor -> actor.id() == now.id())
+        || (Objects.equals(old.password(), now.password())
+            && (old.is(RoleDescriptor.Attribute.LOGIN)
+                || !now.is(RoleDescriptor.Attribute.LOGIN)))) {
+      return;
+    }
+    for (Limits limits : Lists.map(actors, Limits::of)) {
+      for (Limit limit : Limit.ALL) {
+        if (limit != Limit.TEMPORARY_BYTES
+            && restricts(limit, limits.get(limit))
+            && Limits.of(now).get(limit) > limits.get(limit)) {
+          throw denied("change how role \"%s\" logs in".formatted(old.name()), limits, limit);
+        }
+      }
+    }
   }
 
   private void checkOwnership(RoleDescriptor old, RoleDescriptor now) {

@@ -100,8 +100,8 @@ final class Revocations {
     if (group.id() == PredefinedRole.READ_ALL_DATA.id
         || group.id() == PredefinedRole.WRITE_ALL_DATA.id) {
       allDataLost.add(member.id());
-      Lists.filter(
-              before.all(), each -> each instanceof Relation || each instanceof SchemaDescriptor)
+      before.all().stream()
+          .filter(each -> each instanceof Relation || each instanceof SchemaDescriptor)
           .forEach(each -> add(member, each.id(), true));
     }
   }
@@ -237,7 +237,8 @@ final class Revocations {
       return false;
     }
     if (role.is(Attribute.SUPERUSER)) {
-      return !Lists.any(after.lookups().rolesIn(role.id()), member -> member.memberOf().contains(role.id()));
+      return !Lists.any(
+          after.lookups().rolesIn(role.id()), member -> member.memberOf().contains(role.id()));
     }
     RoleDescriptor owner = after.owner(access.object());
     return role.memberOf().contains(owner.id())

@@ -28,6 +28,7 @@ import io.halcyon.sql.storage.StorageReads.ScanPage;
 import io.halcyon.sql.storage.StorageReads.ScanRequest;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.scan.MovedRows;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -246,7 +247,7 @@ public final class SqlErasure {
   /// their removal, and one that is running may still have them.
   private void stripDroppedValues() {
     CatalogSnapshot catalog = retry.call(catalogs::current);
-    for (List<Descriptor> left = List.copyOf(catalog.all()); !left.isEmpty(); ) {
+    for (Collection<Descriptor> left = catalog.all(); !left.isEmpty(); ) {
       for (Descriptor each : left) {
         if (each instanceof TableDescriptor table
             && !table.partitioned()

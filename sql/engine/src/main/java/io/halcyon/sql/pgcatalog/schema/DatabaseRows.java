@@ -7,9 +7,11 @@ import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.pgcatalog.AclColumns;
 import io.halcyon.sql.pgcatalog.SystemRows;
+import io.halcyon.sql.settings.AuditSettings;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -41,23 +43,35 @@ final class DatabaseRows {
   }
 
   static void settings(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    Map<Integer, List<DatabaseDescriptor>> byRole = new HashMap<>();
+    for (DatabaseDescriptor database : catalog.databases()) {
+      for (int role : database.settings().keySet()) {
+        byRole.computeIfAbsent(role, _ -> new ArrayList<>()).add(database);
+      }
+    }
     for (RoleDescriptor role : catalog.roles()) {
       settings(rows, 0, role, role.settings());
-      catalog
-          .databases()
+      byRole
+          .getOrDefault(role.id(), List.of())
           .forEach(database -> settings(rows, database.id(), role, database.settingsOf(role)));
     }
   }
 
   private static void settings(
       SystemRows rows, int database, RoleDescriptor role, Map<String, String> values) {
-    if (!values.isEmpty()) {
+    SqlArray config = settingsConfig(values);
+    if (config != null) {
       var _ =
           rows.next()
               .set("setdatabase", database)
               .set("setrole", AclColumns.isPublic(role) ? 0 : role.id())
-              .set("setconfig", config(values));
+              .set("setconfig", config);
     }
+  }
+
+  /// Like {@link #config}, for the stored settings of a role, database or function.
+  static @Nullable SqlArray settingsConfig(Map<String, String> stored) {
+    return config(AuditSettings.fromStored(stored));
   }
 
   /// Returns settings as an array of `name=value`, or null if there are none.
