@@ -19,7 +19,7 @@ final class NoisyTenants {
 
   private static final double BUSY_LOAD_PER_ROUTER = 2;
 
-  /// Superusers in the default database, such as this check, are nobody's neighbours.
+  /// Superusers in the default database, such as this check, are no tenant's neighbours.
   private static final String USAGE =
       """
       SELECT load, sum(load) OVER () AS total, statements_per_second + load > 0 AS active,

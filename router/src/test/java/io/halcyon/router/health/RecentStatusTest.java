@@ -27,7 +27,8 @@ class RecentStatusTest {
   void aCostlyStatusIsReadAgainOnlyAfterItsLifetime() {
     AtomicInteger reads = new AtomicInteger();
     var status =
-        new RecentStatus<>(() -> true, 0, reads::incrementAndGet, _ -> Duration.ofMinutes(5), clock);
+        new RecentStatus<>(
+            () -> true, 0, reads::incrementAndGet, _ -> Duration.ofMinutes(5), clock);
     Eventually.holds("the first reading", () -> status.measure(each -> each) == 1);
 
     now = Duration.ofMinutes(4);

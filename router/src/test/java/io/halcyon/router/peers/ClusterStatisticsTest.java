@@ -36,8 +36,7 @@ class ClusterStatisticsTest {
   private final ClusterStatistics near =
       new ClusterStatistics(nearCounts, (question, _) -> askFar(question), 1, () -> connected);
   private final ClusterStatistics far =
-      new ClusterStatistics(
-          farCounts, (question, _) -> answer(near, question), 2, () -> connected);
+      new ClusterStatistics(farCounts, (question, _) -> answer(near, question), 2, () -> connected);
 
   private PeerRouters.Responses askFar(RouterQuestion question) {
     questions++;
