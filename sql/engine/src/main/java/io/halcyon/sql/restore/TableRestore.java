@@ -234,7 +234,7 @@ public final class TableRestore {
     loaded.oidRows.forEach(rows -> rows.rewrite(transaction, edit.snapshot(), renumbering));
     List<Integer> tables =
         objects.stream().filter(TableDescriptor.class::isInstance).map(Descriptor::id).toList();
-    StorageMeter.requireRoomForRestored(loaded.storage, current, edit.snapshot(), tables);
+    StorageMeter.requireRoomForGained(loaded.storage, current, edit.snapshot(), tables);
     edit.write(transaction, loaded.clusterVersion, _ -> false);
     return tables;
   }

@@ -15,9 +15,11 @@ import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.catalog.store.Memberships;
+import io.halcyon.sql.catalog.store.StorageMeter;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.storage.Storage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -53,13 +55,10 @@ public final class LimitGuard {
 
   /// Called when new objects have their owners. Gives new roles and databases their limits.
   ///
-  /// @throws SqlError 42501 for an escape; 53400 for too many objects; 55000 for a limit that
+  /// @throws SqlError 42501 for an escape; 53400 for passing a limit; 55000 for a limit that
   ///   routers of the previous release would ignore
   public static void check(
-      CatalogSnapshot before,
-      CatalogEdit edit,
-      SessionContext session,
-      ClusterVersionSource cluster) {
+      CatalogSnapshot before, CatalogEdit edit, SessionContext session, Storage cluster) {
     List<DescriptorDiff> changes = DescriptorDiff.between(before.whole(), edit.snapshot().whole());
     if (!cluster.isFinalized()) {
       changes.forEach(change -> requireNoNewLimit(change, cluster));
@@ -68,6 +67,25 @@ public final class LimitGuard {
       changes.forEach(new LimitGuard(before, edit, session)::check);
     }
     ObjectCounts.requireWithinLimits(before, edit.snapshot());
+    StorageMeter.requireRoomForGained(
+        cluster, before, edit.snapshot(), givenToLimitedRoles(before.whole(), changes));
+  }
+
+  /// Returns the existing tables that now belong to a role with a limit on stored bytes.
+  private static List<Integer> givenToLimitedRoles(
+      CatalogSnapshot before, List<DescriptorDiff> changes) {
+    List<Integer> tables = new ArrayList<>();
+    for (DescriptorDiff change : changes) {
+      if (change.oldDescriptor() instanceof RoleDescriptor old
+          && change.newDescriptor() instanceof RoleDescriptor now
+          && Limits.of(old).has(Limit.STORED_BYTES)) {
+        old.objectsDifferingIn(now).stream()
+            .filter(id -> now.owns().contains(id) && !old.owns().contains(id))
+            .filter(id -> before.find(id) instanceof TableDescriptor)
+            .forEach(tables::add);
+      }
+    }
+    return tables;
   }
 
   /// The previous release would ignore limits. It accepts `temp_file_limit`, so that stays

@@ -148,13 +148,17 @@ final class StorageAccount {
     }
   }
 
-  /// Returns the bytes of the tables and indexes that some edits have dropped or replaced.
-  long freedBy(CatalogSnapshot committed, CatalogSnapshot edited) {
+  /// Returns by table id the bytes of the rows and indexes that some edits have dropped or
+  /// replaced.
+  Map<Integer, Long> freedBy(CatalogSnapshot committed, CatalogSnapshot edited) {
     Set<StoredRange> freed = new HashSet<>(rangesIn(committed));
     rangesIn(edited).forEach(freed::remove);
+    Map<Integer, Long> byTable = new HashMap<>();
     synchronized (this) {
-      return sum(Lists.map(List.copyOf(freed), range -> sizes.getOrDefault(range, 0L)));
+      freed.forEach(
+          range -> byTable.merge(range.table(), sizes.getOrDefault(range, 0L), Long::sum));
     }
+    return byTable;
   }
 
   static long liveBytes(Storage storage, List<byte[]> prefixes, int blocks) {

@@ -1,10 +1,12 @@
 package io.halcyon.sql.catalog.store;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CronObjects;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.StorageMeter.Quota;
 import io.halcyon.sql.storage.Savepoints;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +30,21 @@ public final class StorageCharge implements AutoCloseable {
   private static final Set<String> SCHEDULER_TABLES = Set.of("job_run_details", "job_state");
 
   /// A table's growth, and the quotas for which it counts.
-  private record Growth(List<Quota> quotas, long bytes) {}
+  ///
+  /// @param firstStorage the table's storage id at the first write
+  /// @param inFirstStorage the part of `bytes` that was written there
+  /// @param removed the bytes that were deleted or overwritten
+  private record Growth(
+      List<Quota> quotas, long bytes, int firstStorage, long inFirstStorage, long removed) {
+    Growth plus(TableDescriptor table, long more) {
+      return new Growth(
+          quotas,
+          bytes + more,
+          firstStorage,
+          inFirstStorage + (table.storage() == firstStorage ? more : 0),
+          removed + Math.max(0, -more));
+    }
+  }
 
   /// The growth within one quota.
   private static final class Sum {
@@ -100,8 +116,10 @@ public final class StorageCharge implements AutoCloseable {
       return;
     }
     byTable = byTable == null ? new HashMap<>() : byTable;
-    byTable.merge(
-        table.id(), new Growth(quotas, bytes), (old, _) -> new Growth(quotas, old.bytes + bytes));
+    byTable.compute(
+        table.id(),
+        (_, old) ->
+            (old == null ? new Growth(quotas, 0, table.storage(), 0, 0) : old).plus(table, bytes));
     quotas.forEach(quota -> sumOf(quota.account()).bytes += bytes);
     for (Quota quota : quotas) {
       Sum sum = sumOf(quota.account());
@@ -128,11 +146,29 @@ public final class StorageCharge implements AutoCloseable {
   /// @throws io.halcyon.sql.error.SqlError 53400
   public void require() {
     if (byTable != null) {
+      if (edited.getAsBoolean()) {
+        byTable.replaceAll(this::chargedToNewOwner);
+      }
       byTable.values().stream()
           .flatMap(growth -> growth.quotas.stream())
           .distinct()
           .forEach(quota -> require(quota, sumOf(quota.account())));
     }
+  }
+
+  /// The growth of a table that has been given away counts for both owners.
+  private Growth chargedToNewOwner(int id, Growth growth) {
+    List<Quota> all = new ArrayList<>(growth.quotas);
+    if (catalog.get().find(id) instanceof TableDescriptor table) {
+      for (Quota quota : meter.quotasOf(table, catalog.get(), true)) {
+        if (!Lists.any(all, known -> known.account().equals(quota.account()))) {
+          all.add(quota);
+          sumOf(quota.account()).bytes += growth.bytes;
+        }
+      }
+    }
+    return new Growth(
+        all, growth.bytes, growth.firstStorage, growth.inFirstStorage, growth.removed);
   }
 
   private void require(Quota quota, Sum sum) {
@@ -148,10 +184,39 @@ public final class StorageCharge implements AutoCloseable {
     }
     long stored = account.exact();
     // A rewrite, refresh or reload replaces storage, and may reuse its room.
-    long freed = edited.getAsBoolean() ? account.freedBy(committed.get(), catalog.get()) : 0;
+    long freed = edited.getAsBoolean() ? freedIn(account) : 0;
     if (stored - freed > room && sum.bytes > freed) {
       throw quota.exceeded(stored, sum.bytes - freed);
     }
+  }
+
+  /// Returns the size of the dropped and replaced storage, less what was deleted from it before.
+  /// That already counts in the growth.
+  private long freedIn(StorageAccount account) {
+    long freed = 0;
+    for (var each : account.freedBy(committed.get(), catalog.get()).entrySet()) {
+      Growth growth = byTable == null ? null : byTable.get(each.getKey());
+      if (growth == null || !hasStorage(committed.get(), each.getKey(), growth.firstStorage)) {
+        freed += each.getValue();
+      } else if (hasStorage(catalog.get(), each.getKey(), growth.firstStorage)) {
+        // It is not known which of the deletions were from the dropped indexes.
+        freed += Math.max(0, each.getValue() - growth.removed);
+      } else {
+        freed += each.getValue() + growth.inFirstStorage;
+      }
+    }
+    return freed;
+  }
+
+  private static boolean hasStorage(CatalogSnapshot version, int id, int storage) {
+    return version.find(id) instanceof TableDescriptor table && table.storage() == storage;
+  }
+
+  /// Ends the charge of a backfill, and returns its growth for the transaction that commits it.
+  public long handOver() {
+    long bytes = byTable == null ? 0 : byTable.values().stream().mapToLong(Growth::bytes).sum();
+    close();
+    return bytes;
   }
 
   public void savepoint(String name) {
@@ -179,20 +244,13 @@ public final class StorageCharge implements AutoCloseable {
     if (byTable != null) {
       byTable.forEach((id, growth) -> {
         if (catalog.get().find(id) instanceof TableDescriptor table) {
-          growth.quotas.forEach(
-              each -> each.account().add(StoredRange.rowsOf(table), growth.bytes));
+          long kept =
+              growth.bytes - (table.storage() == growth.firstStorage ? 0 : growth.inFirstStorage);
+          growth.quotas.forEach(each -> each.account().add(StoredRange.rowsOf(table), kept));
         }
       });
       close();
     }
-  }
-
-  /// Ends a charge whose outcome is unknown, so that the next write measures it.
-  public void closeAndMeasure() {
-    if (sums != null) {
-      sums.keySet().forEach(StorageAccount::invalidate);
-    }
-    close();
   }
 
   /// Forgets the growth.

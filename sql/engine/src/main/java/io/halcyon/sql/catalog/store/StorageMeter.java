@@ -170,18 +170,20 @@ public final class StorageMeter {
         .withHint("Delete rows, or truncate or drop tables. An administrator can raise the limit.");
   }
 
-  /// Checks that restored tables, whose keys are loaded, fit into the limits of the existing
+  /// Checks that stored tables, such as restored ones, fit into the limits of the existing
   /// databases and roles that gain them. A restored database or role is exempt, so that a backup of
   /// one that was above its limit can be restored. Blocks.
   ///
   /// @throws SqlError 53400
-  public static void requireRoomForRestored(
+  public static void requireRoomForGained(
       Storage storage, CatalogSnapshot before, CatalogSnapshot after, List<Integer> tables) {
     CatalogSnapshot whole = after.whole();
     Map<Integer, List<byte[]>> gained = new TreeMap<>();
     for (int id : tables) {
       Descriptor table = Objects.requireNonNull(whole.find(id));
-      for (int holder : List.of(whole.databaseOf(table), whole.owner(id).id())) {
+      int owner = whole.owner(id).id();
+      for (int holder :
+          before.whole().has(id) ? List.of(owner) : List.of(whole.databaseOf(table), owner)) {
         gained
             .computeIfAbsent(holder, _ -> new ArrayList<>())
             .addAll(Lists.map(StoredRange.of(table), StoredRange::prefix));

@@ -89,9 +89,6 @@ final class OnlineBackfill implements AutoCloseable {
   private final BackfillThrottle throttle;
   private final StorageCharge charge;
 
-  /// Whether a transaction ends the charge, because it may commit the shadow data later.
-  private boolean attached;
-
   /// The first key that is still to be read; null when the whole table has been read.
   private byte @Nullable [] next;
 
@@ -381,8 +378,7 @@ final class OnlineBackfill implements AutoCloseable {
     transaction.edit().put(table);
     transaction.catalogChanged();
     attachTo(transaction);
-    attached = true;
-    transaction.onEnd(charge::closeAndMeasure);
+    transaction.storages().onGrowth(table, charge.handOver());
     if (finalPlan.rewrite() != null) {
       transaction.tableModifier().recordBulkLoad(table, rows);
     }
@@ -407,9 +403,7 @@ final class OnlineBackfill implements AutoCloseable {
 
   @Override
   public void close() {
-    if (!attached) {
-      charge.close();
-    }
+    charge.close();
     changedKeys.close();
     shadow.close();
   }

@@ -126,6 +126,54 @@ class StorageLimitTest {
   }
 
   @Test
+  void roomThatIsFreedCountsOnce() {
+    ann.run("CREATE TABLE a (id int PRIMARY KEY, v text); CREATE TABLE b (LIKE a)");
+    ann.run("INSERT INTO a " + rows(1, 200) + "; CREATE INDEX wide ON a (id) INCLUDE (v)");
+    limit("500kB");
+    String refill = "; INSERT INTO a " + rows(1, 200);
+    for (String frees :
+        List.of(
+            "DELETE FROM a; TRUNCATE a" + refill,
+            "DELETE FROM a; DROP TABLE a; INSERT INTO b " + rows(1, 400),
+            "DELETE FROM a; DROP INDEX wide; INSERT INTO b " + rows(1, 400),
+            "UPDATE a SET v = ''; DROP INDEX wide; INSERT INTO b " + rows(1, 400),
+            "DELETE FROM a; ALTER TABLE a ALTER id TYPE bigint" + refill)) {
+      ann.run("BEGIN; " + frees + "; INSERT INTO b " + rows(1001, 1150));
+      refused(ann, "53400", "COMMIT");
+    }
+    ann.run("BEGIN; UPDATE a SET v = upper(v); TRUNCATE a" + refill + "; COMMIT");
+    ann.run("BEGIN; DELETE FROM a; TRUNCATE a" + refill + "; COMMIT");
+    refused(ann, "53400", "INSERT INTO b " + rows(1, 150));
+  }
+
+  @Test
+  void aRewriteInTheBackgroundUsesTheRoomThatItFrees() {
+    ann.run("CREATE TABLE a (id int PRIMARY KEY, v text); CREATE TABLE b (LIKE a)");
+    ann.run("INSERT INTO a SELECT i, repeat('x', 50) FROM generate_series(1, 6000) i");
+    ann.run("ANALYZE a");
+    limit("600kB");
+    ann.run("BEGIN; ALTER TABLE a ALTER id TYPE bigint; INSERT INTO b " + rows(1, 300));
+    refused(ann, "53400", "COMMIT");
+    ann.run("ALTER TABLE a ALTER id TYPE bigint");
+  }
+
+  @Test
+  void aTableMustFitItsNewOwnersLimit() {
+    ann.run("CREATE TABLE t AS " + rows(1, 200) + "; CREATE TABLE small AS " + rows(1, 10));
+    admin.run(
+        """
+        CREATE ROLE bea ROLE ann; GRANT CREATE ON SCHEMA public TO bea;
+        ALTER ROLE bea SET halcyon.max_stored_bytes = '100kB';
+        ALTER ROLE ann SET halcyon.max_stored_bytes = '1MB'
+        """);
+    assertThat(refused(ann, "53400", "ALTER TABLE t OWNER TO bea")).endsWith("role \"bea\"");
+    refused(admin, "53400", "REASSIGN OWNED BY ann TO bea");
+    ann.run("BEGIN; CREATE TABLE u AS TABLE t; ALTER TABLE u OWNER TO bea");
+    refused(ann, "53400", "COMMIT");
+    ann.run("ALTER TABLE small OWNER TO bea");
+  }
+
+  @Test
   void manySmallTransactionsStopAtTheLimit() {
     ann.run("CREATE TABLE t (id int PRIMARY KEY, v text)");
     admin.run("ALTER ROLE ann SET halcyon.max_stored_bytes = '100kB'");
