@@ -113,7 +113,10 @@ public final class StoredSettings {
           SqlState.PROGRAM_LIMIT_EXCEEDED,
           "the stored settings of one object may have %d characters".formatted(CHARS_MAX));
     }
-    if (SettingValues.needsNotice(name)) {
+    // A misspelled limit would pass for a custom setting.
+    if (SettingValues.needsNotice(name)
+        || (name.toLowerCase(Locale.ROOT).startsWith("halcyon.")
+            && SettingValues.defaultOf(name) == null)) {
       session.services().notices().send(SettingValues.noEffect(name));
     }
   }

@@ -16,6 +16,12 @@ class LimitProtectionTest {
   private final SessionRunner ann = tenant.ann;
 
   @Test
+  void aMisspelledLimitIsReported() {
+    admin.run("ALTER ROLE ann SET halcyon.max_stored_byte = '1MB'");
+    assertThat(admin.notices).singleElement().asString().contains("has no effect");
+  }
+
+  @Test
   void aSuperuserSetsListsAndRemovesLimits() {
     admin.run("ALTER DATABASE shop SET halcyon.max_stored_bytes = '10240MB'");
     admin.run("ALTER DATABASE shop SET halcyon.weight = 50");
