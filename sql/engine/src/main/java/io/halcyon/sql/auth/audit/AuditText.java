@@ -7,6 +7,7 @@ import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.RoleStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.UnsupportedStatement;
+import io.halcyon.sql.catalog.Limit;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.parser.Scripts;
@@ -100,6 +101,9 @@ record AuditText(Set<String> shown) implements Spelling {
   /// Applications keep keys in custom settings, and PostgreSQL has some for connection strings and
   /// commands, which Halcyon ignores.
   private static boolean isPlainSetting(String name) {
+    if (Limit.named(name) != null) {
+      return true;
+    }
     SettingDefinition definition = SettingDefinition.find(name);
     return definition == null
         ? SettingValues.defaultOf(name) != null

@@ -1,6 +1,5 @@
 package io.halcyon.sql.auth.audit;
 
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.ast.RoleStatement;
@@ -12,9 +11,13 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.lexer.QuotedName;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The fields that say what a statement changes, for readers who do not parse its text. Stateless.
@@ -59,9 +62,21 @@ final class StatementDetails {
 
   /// Returns the names of the objects that differ between two versions of the catalog.
   static List<String> changedObjects(CatalogSnapshot before, CatalogSnapshot after) {
-    return Lists.map(
-        DescriptorDiff.between(before, after),
-        each -> name(each.latest(), each.newDescriptor() == null ? before : after));
+    Set<String> names = new LinkedHashSet<>();
+    for (DescriptorDiff change : DescriptorDiff.between(before, after)) {
+      if (change.oldDescriptor() instanceof RoleDescriptor old
+          && change.newDescriptor() instanceof RoleDescriptor now) {
+        // A role stores its ownership and privileges, which users see as parts of their objects.
+        old.objectsDifferingIn(now).stream()
+            .flatMap(id -> Stream.ofNullable(after.find(id)))
+            .forEach(object -> names.add(name(object, after)));
+        if (old.withoutObjects().equals(now.withoutObjects())) {
+          continue;
+        }
+      }
+      names.add(name(change.latest(), change.newDescriptor() == null ? before : after));
+    }
+    return List.copyOf(names);
   }
 
   private static String name(Descriptor object, CatalogSnapshot catalog) {

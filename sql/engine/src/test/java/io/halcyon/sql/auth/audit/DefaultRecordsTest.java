@@ -50,6 +50,8 @@ class DefaultRecordsTest {
     assertThat(admin.run("alter role app set statement_timeout = '5s'"))
         .containsExactly("attempt SETTING ALTER ROLE app", "SUCCEEDED SETTING ALTER ROLE app");
     assertThat(admin.details("value")).containsOnly("5s");
+    admin.run("alter role app set halcyon.max_memory = '64MB'");
+    assertThat(admin.details("value")).containsOnly("64MB");
     assertThat(app().sqlState("alter system set lock_timeout = 7")).isEqualTo("42501");
     assertThat(admin.sqlState("alter system set lock_timeout = 7")).isEqualTo("0A000");
     assertThat(admin.briefs())
@@ -66,6 +68,17 @@ class DefaultRecordsTest {
     admin.run("create view paid as select * from salaries");
     admin.run("drop table salaries cascade");
     assertThat(admin.lines.getLast().detail("objects")).contains("public.salaries", "public.paid");
+  }
+
+  @Test
+  void theOutcomeListsTheObjectsWhosePrivilegesOrOwnerChanged() {
+    for (String sql :
+        List.of("grant select on salaries to app", "alter table salaries owner to app")) {
+      admin.run(sql);
+      assertThat(admin.lines.getLast().detail("objects")).isEqualTo("public.salaries");
+    }
+    admin.run("alter role app createdb");
+    assertThat(admin.lines.getLast().detail("objects")).isEqualTo("app");
   }
 
   @Test
