@@ -70,7 +70,9 @@ final class CallPolicies {
         MISC,
         KvGrpc.SERVICE_NAME,
         "Get Put Delete Increment MultiGet Batch Conditional Scan Watch WatchRange DeleteRange"
-            + " Count Pipeline");
+            + " Count");
+    // The Java client opens this stream even if it runs only SQL. Each operation is authorized.
+    unrecorded(SQL, MISC, KvGrpc.SERVICE_NAME, "Pipeline");
     unrecorded(KEY_VALUE, MISC, LeasesGrpc.SERVICE_NAME, "Grant KeepAlive Revoke TimeToLive");
     unrecorded(
         KEY_VALUE, MISC, LocksGrpc.SERVICE_NAME, "Acquire Release Proclaim GetHolder Observe");

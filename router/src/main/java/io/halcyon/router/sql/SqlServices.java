@@ -11,6 +11,7 @@ import io.halcyon.router.peers.ClusterSessions;
 import io.halcyon.sql.audit.AuditClass;
 import io.halcyon.sql.audit.AuditEvent;
 import io.halcyon.sql.auth.login.SessionStartup;
+import io.halcyon.sql.auth.privilege.SetRole;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Tenants;
 import io.halcyon.sql.context.AuditAndQuotaHook;
@@ -84,6 +85,7 @@ public record SqlServices(
   private Settings initialSettings(
       SessionStartup startup, Caller caller, Map<String, String> requested) {
     try {
+      SetRole.requireAtLogin(startup.catalog(), caller.name(), caller.authenticated(), requested);
       return new Settings(caller.name(), startup.settings(requested));
     } catch (SqlError refused) {
       throw recorded(refused, caller, startup.database().name());

@@ -271,6 +271,24 @@ class AuditTrailIT {
   }
 
   @Test
+  void aClientWithoutKeyPrivilegesIsRefusedOnlyWhatItAsksFor() throws IOException {
+    try (HalcyonClient cy = grpc("cy", PASSWORD)) {
+      cy.sql().query("SELECT 1");
+      assertThatThrownBy(() -> cy.get("app/1")).hasMessageContaining("permission denied for keys");
+    }
+    assertThat(records("did=Kv/Pipeline")).isEmpty();
+    await("message=refused", "user=cy", "did=READ", "object=keys 'app/'");
+  }
+
+  @Test
+  void aRoleThatTheUserLacksIsRefusedAtLogin() {
+    assertThatThrownBy(() -> postgres("bob", PASSWORD, "halcyon?options=-c%20role=boss"))
+        .hasMessageContaining("permission denied to set role");
+    await("message=login refused", "user=bob", "protocol=postgres", "sqlstate=42501");
+    assertThat(records("user=bob", "role=boss")).isEmpty();
+  }
+
+  @Test
   void administrativeCallsAndConsoleActions() throws Exception {
     administer("admin rebalance pause");
     assertThat(console("boss", PASSWORD, "/rebalance/pause")).isEqualTo(200);

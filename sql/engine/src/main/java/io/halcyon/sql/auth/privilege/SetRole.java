@@ -6,6 +6,7 @@ import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
+import java.util.Map;
 
 /// The setting `role`, which names the role whose privileges replace those of the session user.
 /// Stateless.
@@ -57,19 +58,35 @@ public final class SetRole {
   }
 
   /// Requires that a session may act as a role. This is checked at `SET ROLE` and again at each
-  /// statement, because the role may come from a connection parameter, or the user may have lost
-  /// the membership since.
+  /// statement, because the role may come from a stored setting, or the user may have lost the
+  /// membership since.
   ///
   /// @throws SqlError 22023 if the role does not exist, 42501 if the session user is not a member
   public static void require(CatalogSnapshot catalog, SessionContext session, String name) {
     String user = SecurityContext.of(session).sessionUser();
     requireAuthorization(catalog, session, user);
+    requireMember(catalog, user, session.services().identity().authenticated(), name);
+  }
+
+  /// Requires that a user may act as the role that its connection request names, if any.
+  ///
+  /// @throws SqlError as {@link #require}
+  public static void requireAtLogin(
+      CatalogSnapshot catalog, String user, boolean authenticated, Map<String, String> requested) {
+    requested.forEach((name, value) -> {
+      if (SETTING.equalsIgnoreCase(name) && namesRole(name, value)) {
+        requireMember(catalog, user, authenticated, value);
+      }
+    });
+  }
+
+  private static void requireMember(
+      CatalogSnapshot catalog, String user, boolean authenticated, String name) {
     if (name.equals(user)) {
       return;
     }
     RoleDescriptor role = role(catalog, name);
-    if (!PrivilegeChecker.of(catalog, user, session.services().identity().authenticated())
-        .isMemberOf(role)) {
+    if (!PrivilegeChecker.of(catalog, user, authenticated).isMemberOf(role)) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to set role \"%s\"".formatted(name));
     }
