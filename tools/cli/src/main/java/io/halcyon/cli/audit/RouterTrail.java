@@ -1,6 +1,8 @@
 package io.halcyon.cli.audit;
 
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -47,16 +49,13 @@ final class RouterTrail {
   }
 
   boolean hasGaps() {
-    return ranges.size() > 1;
+    return ranges.size() > 1 || ranges.firstKey() > 1;
   }
 
   String summary() {
     StringJoiner text = new StringJoiner("; ");
     text.add("records %d to %d".formatted(ranges.firstKey(), ranges.lastEntry().getValue()));
     text.add(hasGaps() ? "missing " + gaps() : "no gap");
-    if (ranges.firstKey() > 1) {
-      text.add("the earlier ones are not in these logs");
-    }
     if (!attempts.isEmpty()) {
       text.add("attempts without an outcome: " + attempts.size());
     }
@@ -64,13 +63,18 @@ final class RouterTrail {
   }
 
   private String gaps() {
-    StringJoiner gaps = new StringJoiner(", ");
-    ranges.headMap(ranges.lastKey()).values().stream()
-        .limit(GAPS_SHOWN_MAX)
-        .forEach(end -> {
-          long last = ranges.tailMap(end + 1).firstKey() - 1;
-          gaps.add(end + 1 == last ? Long.toString(last) : (end + 1) + " to " + last);
-        });
-    return gaps + (ranges.size() - 1 > GAPS_SHOWN_MAX ? " and more" : "");
+    List<String> gaps = new ArrayList<>();
+    long next = 1;
+    for (Map.Entry<Long, Long> range : ranges.entrySet()) {
+      long last = range.getKey() - 1;
+      if (last >= next) {
+        if (gaps.size() == GAPS_SHOWN_MAX) {
+          return String.join(", ", gaps) + " and more";
+        }
+        gaps.add(next == last ? Long.toString(last) : next + " to " + last);
+      }
+      next = range.getValue() + 1;
+    }
+    return String.join(", ", gaps);
   }
 }

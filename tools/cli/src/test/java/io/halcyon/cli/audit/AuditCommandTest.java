@@ -136,8 +136,19 @@ class AuditCommandTest {
     assertThat(run.out()).hasLineCount(4);
     assertThat(run.err())
         .endsWith(
-            "records 2 to 8; missing 4 to 5, 7; the earlier ones are not in these logs;"
+            "records 2 to 8; missing 1, 4 to 5, 7;"
                 + " attempts without an outcome: 2; running or killed");
+    assertThat(run.code()).isOne();
+  }
+
+  @Test
+  void missingFirstRecordsAreAGap() throws IOException {
+    Path file = log(false, trail -> trail.record(actor("ann"), GRANT));
+    Files.write(file, Files.readAllLines(file).stream().skip(1).toList());
+
+    Run run = audit();
+
+    assertThat(run.err()).contains("missing 1;");
     assertThat(run.code()).isOne();
   }
 
