@@ -130,6 +130,13 @@ final class SqlTables implements Tables {
   }
 
   @Override
+  public boolean mayCreateDatabases() {
+    String lacks =
+        "SELECT FROM pg_roles WHERE rolname = current_user AND NOT (rolsuper OR rolcreatedb)";
+    return translated(() -> sql.query(lacks)).isEmpty();
+  }
+
+  @Override
   public boolean addTeam(long team) {
     return update("INSERT INTO @team VALUES ($1) ON CONFLICT DO NOTHING", team) > 0;
   }

@@ -62,6 +62,9 @@ public interface Tables {
   /// @param database below {@link #CACHED_DATABASES}; 0 is the session's own
   BulkCounter cachedCounter(int database);
 
+  /// Returns whether the user may have a {@link #cachedCounter} in further databases.
+  boolean mayCreateDatabases();
+
   /// @return whether the team was added, rather than rejected
   boolean addTeam(long team);
 

@@ -21,8 +21,7 @@ final class CachedWorkload implements Workload {
   private static final int SCANS_PERCENT = 25;
 
   private final TxnLog log;
-  private final List<Counter> counters =
-      IntStream.range(0, Tables.CACHED_DATABASES).mapToObj(Counter::new).toList();
+  private volatile List<Counter> counters = List.of(new Counter(0));
 
   /// @param incrementedNanos when the last increment began or ended
   private record Counter(int database, AtomicLong known, AtomicLong incrementedNanos) {
@@ -41,12 +40,16 @@ final class CachedWorkload implements Workload {
 
   @Override
   public List<Step> opening() {
-    List<Step> steps = new ArrayList<>();
-    for (Counter counter : counters) {
-      steps.add(client -> OperationOutcome.of(counter.of(client)::create));
-      steps.add(client -> increment(client, counter));
-    }
-    return steps;
+    return List.of(
+        client -> OperationOutcome.of(() -> create(client)),
+        client -> increment(client, counters.getFirst()));
+  }
+
+  private void create(Client client) {
+    int databases = client.session().tables().mayCreateDatabases() ? Tables.CACHED_DATABASES : 1;
+    List<Counter> all = IntStream.range(0, databases).mapToObj(Counter::new).toList();
+    all.forEach(counter -> counter.of(client).create());
+    counters = all;
   }
 
   @Override

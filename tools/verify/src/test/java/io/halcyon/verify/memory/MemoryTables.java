@@ -90,6 +90,11 @@ final class MemoryTables implements Tables {
   }
 
   @Override
+  public boolean mayCreateDatabases() {
+    return true;
+  }
+
+  @Override
   public boolean addTeam(long team) {
     session.put("team/" + team, "1");
     return true;
