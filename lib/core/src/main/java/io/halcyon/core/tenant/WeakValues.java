@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
 
-/// A map whose entries last as long as their values are in use. A holder of a tenant's memory
-/// holds its counters, so they need no closing and cannot leak. Thread-safe; a hit takes no lock.
+/// A map whose entries last as long as their values are in use. A holder of a tenant's memory holds
+/// its counters, so they need no closing and cannot leak. Thread-safe; a hit takes no lock.
 public final class WeakValues<K, V> {
   private final ConcurrentMap<K, Entry<K, V>> entries = new ConcurrentHashMap<>();
   private final ReferenceQueue<V> collected = new ReferenceQueue<>();
