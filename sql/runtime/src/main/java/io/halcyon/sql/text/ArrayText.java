@@ -162,6 +162,7 @@ public final class ArrayText {
       text.append(element);
       return;
     }
+    RowText.requireRoomToQuote(text, element);
     text.append('"');
     for (int i = 0; i < element.length(); i++) {
       char c = element.charAt(i);

@@ -106,6 +106,7 @@ final class RowText {
       text.append(field);
       return;
     }
+    requireRoomToQuote(text, field);
     text.append('"');
     for (int i = 0; i < field.length(); i++) {
       char c = field.charAt(i);
@@ -115,5 +116,13 @@ final class RowText {
       text.append(c);
     }
     text.append('"');
+  }
+
+  /// Escapes can double a text, and so nested rows double theirs at each level.
+  static void requireRoomToQuote(StringBuilder text, String field) {
+    if (text.length() + 2L * field.length() > ValueLimit.BYTES_MAX) {
+      long escapes = field.chars().filter(c -> c == '"' || c == '\\').count();
+      ValueLimit.require(text.length() + escapes + field.length());
+    }
   }
 }
