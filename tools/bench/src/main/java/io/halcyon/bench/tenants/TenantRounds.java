@@ -23,7 +23,7 @@ import org.HdrHistogram.Histogram;
 /// @param rows of one bulk write
 record TenantRounds(List<Sql> noisy, List<Sql> quiet, int rows, ExecutorService threads) {
   /// Lets the servers forget the other tenant before one runs alone.
-  private static final Duration SETTLE = Duration.ofMillis(1_500);
+  private static final Duration SETTLE = Duration.ofSeconds(3);
 
   private static final List<Neighbour> KINDS = List.of(Neighbour.values());
 
