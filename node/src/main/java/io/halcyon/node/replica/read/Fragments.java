@@ -61,11 +61,8 @@ import org.jspecify.annotations.Nullable;
 /// Calls block on the store. Thread-safe.
 public final class Fragments {
   /// A page ends at the latest with the batch in which this time has elapsed, since expressions can
-  /// be arbitrarily expensive.
+  /// be arbitrarily expensive. That can change the order of rows, and so fail a replay.
   private static final Duration SLICE = Duration.ofMillis(200);
-
-  /// Fewer pages run at once while several tenants are active, so each is shorter.
-  private static final Duration SHARED_SLICE = Duration.ofMillis(50);
 
   private final ReplicaRole role;
   private final ReplicaData data;
@@ -305,8 +302,7 @@ public final class Fragments {
   /// Starts a page's time, and returns the test of whether some is left.
   private BooleanSupplier slice() {
     long begun = clock.physical().monotonicNanos();
-    long nanos = (threads.isShared() ? SHARED_SLICE : SLICE).toNanos();
-    return () -> clock.physical().monotonicNanos() - begun < nanos;
+    return () -> clock.physical().monotonicNanos() - begun < SLICE.toNanos();
   }
 
   private Evaluated evaluated(

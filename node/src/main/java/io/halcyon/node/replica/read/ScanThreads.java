@@ -29,13 +29,8 @@ public final class ScanThreads {
   /// Returns the number of cores that evaluate no page; 0 while the process lacks CPU. One is left
   /// to short requests while several tenants are active.
   int idle() {
-    int usable = isShared() ? cores - 1 : cores;
+    int usable = queue.queue().isShared() ? cores - 1 : cores;
     return clock.slowdown() > 1 ? 0 : Math.max(0, usable - busy.get());
-  }
-
-  /// Returns whether several tenants are active at the node.
-  boolean isShared() {
-    return queue.queue().isShared();
   }
 
   /// Runs the evaluation of a page on the calling thread.
