@@ -5,7 +5,9 @@ import io.halcyon.core.tenant.FairQueue;
 import io.halcyon.core.tenant.Tenant;
 import io.halcyon.core.tenant.WeightedTenant;
 import io.halcyon.sql.statement.CpuYield;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// anything, and when it ends. A slot that is held for much longer is revoked, so no wait that the
 /// session fails to announce can stop the others.
 ///
+/// Turns cost CPU time, so the only tenant of a router takes none.
+///
 /// Thread-safe.
 public final class CpuQueue {
   static final long FREE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -30,6 +34,7 @@ public final class CpuQueue {
   private final Function<Tenant, WeightedTenant> weights;
   private final ObjLongConsumer<Runnable> timer;
   private final AtomicBoolean revocationScheduled = new AtomicBoolean();
+  private final Map<Tenant, Integer> sessionCounts = new ConcurrentHashMap<>();
 
   /// @param timer runs a task after some nanoseconds
   public CpuQueue(
@@ -49,7 +54,14 @@ public final class CpuQueue {
 
   /// Returns the scheduler of a new session.
   CpuYield.Scheduler of(Tenant tenant) {
+    sessionCounts.merge(tenant, 1, Integer::sum);
     return new Turns(tenant);
+  }
+
+  /// An idle session counts, so that its next statement finds a core. Unary calls leave none.
+  private boolean hasNeighbour(Tenant tenant) {
+    queue.onShortWork(tenant);
+    return sessionCounts.size() > 1 || queue.isShared();
   }
 
   private void scheduleRevocation() {
@@ -84,7 +96,7 @@ public final class CpuQueue {
         return;
       }
       stop(now);
-      if (computedNanos >= FREE_NANOS) {
+      if (computedNanos >= FREE_NANOS && hasNeighbour(tenant)) {
         slot = awaitSlot();
         now = clock.monotonicNanos();
       }
@@ -104,6 +116,12 @@ public final class CpuQueue {
       onWait();
       computedNanos = 0;
       queue.onShortWork(tenant);
+    }
+
+    @Override
+    public void onSessionEnd() {
+      onWait();
+      sessionCounts.computeIfPresent(tenant, (_, count) -> count == 1 ? null : count - 1);
     }
 
     private void stop(long nowNanos) {

@@ -68,7 +68,6 @@ public final class OpenSessions {
   }
 
   void closed(int processId) {
-    CpuYield.beforeWait();
     CpuYield.use(null);
     try {
       onClosed.accept(processId);

@@ -23,6 +23,7 @@ class CpuQueueTest {
   private final BlockingQueue<Runnable> timers = new LinkedBlockingQueue<>();
   private final CpuQueue cpu =
       new CpuQueue(1, clock, WeightedTenant::of, (task, _) -> timers.add(task));
+  private final CpuYield.Scheduler neighbour = cpu.of(new Tenant(2, 2));
 
   private void pass(long nanos) {
     clock.advance(Duration.ofNanos(nanos));
@@ -35,6 +36,18 @@ class CpuQueueTest {
     pass(CpuQueue.FREE_NANOS);
     session.onWait();
     return session;
+  }
+
+  @Test
+  void theOnlyTenantTakesNoSlotUntilAnotherConnects() {
+    neighbour.onSessionEnd();
+    CpuYield.Scheduler session = longStatement();
+
+    session.onYieldPoint();
+    assertThat(cpu.queue().running()).isZero();
+    var _ = cpu.of(new Tenant(3, 3));
+    session.onYieldPoint();
+    assertThat(cpu.queue().running()).isOne();
   }
 
   @Test

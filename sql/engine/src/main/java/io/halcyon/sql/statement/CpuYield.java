@@ -24,10 +24,16 @@ public final class CpuYield {
     void onWait();
 
     void onStatementEnd();
+
+    void onSessionEnd();
   }
 
   /// Sets the scheduler of the calling thread's session; null when the session ends.
   public static void use(@Nullable Scheduler scheduler) {
+    Scheduler previous = OF_THREAD.get();
+    if (previous != null) {
+      previous.onSessionEnd();
+    }
     OF_THREAD.set(scheduler);
   }
 
