@@ -16,6 +16,7 @@ import io.halcyon.client.SqlSession;
 import io.halcyon.client.SqlSession.Transaction;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.time.Duration;
@@ -155,10 +156,12 @@ class SqlClientIT {
       Future<List<SqlRow>> running =
           others.submit(
               () -> session.query("SELECT count(*) FROM generate_series(1, 1000000000000)"));
-      while (!running.isDone()) {
-        session.cancel();
-        Thread.onSpinWait();
-      }
+      Eventually.holds(
+          "the statement has ended",
+          () -> {
+            session.cancel();
+            return running.isDone();
+          });
       assertThatThrownBy(running::get)
           .cause()
           .isInstanceOfSatisfying(

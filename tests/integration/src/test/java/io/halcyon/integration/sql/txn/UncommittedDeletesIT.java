@@ -210,6 +210,7 @@ class UncommittedDeletesIT {
   /// so also finds the additional row.
   @ParameterizedTest
   @CsvSource({"6000, 0", "11000, 11001"})
+  @Timeout(600)
   void readCommittedDoesNotChangeOnlySomeOfManyNewRows(int rows, String changed) throws Exception {
     first.ok("INSERT INTO seat SELECT generate_series(2, %d)".formatted(rows));
     first.ok(
