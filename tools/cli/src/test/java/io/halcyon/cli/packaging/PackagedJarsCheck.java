@@ -67,7 +67,8 @@ class PackagedJarsCheck {
             PROGRAMS.resolve("0.1.0.jar"),
             PROGRAMS.resolve("0.2.0.jar"),
             PROGRAMS.resolve("0.3.0.jar"),
-            PROGRAMS.resolve("0.4.0.jar"));
+            PROGRAMS.resolve("0.4.0.jar"),
+            PROGRAMS.resolve("0.5.0.jar"));
     List<Path> clientFirst = classPath();
     try (EmbeddedCluster cluster =
         Halcyon.cluster(1).shards(1).tls().readyWithin(Duration.ofMinutes(2)).start()) {
