@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.halcyon</groupId>
   <artifactId>halcyon</artifactId>
-  <version>0.5.0-SNAPSHOT</version>
+  <version>0.6.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Halcyon</name>
   <description>A distributed SQL and key-value database: Raft-replicated shards over RocksDB.</description>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.halcyon</groupId>
     <artifactId>halcyon</artifactId>
-    <version>0.5.0-SNAPSHOT</version>
+    <version>0.6.0-SNAPSHOT</version>
   </parent>
   <artifactId>chaos-tests</artifactId>
   <description>Runs of `chaos` against servers as cli built them, short in every build and long by command; and the Helm chart, with its pods as containers.</description>

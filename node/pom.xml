@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.halcyon</groupId>
     <artifactId>halcyon</artifactId>
-    <version>0.5.0-SNAPSHOT</version>
+    <version>0.6.0-SNAPSHOT</version>
   </parent>
   <artifactId>node</artifactId>
   <description>The node process: replicas, evaluation at the leader, floor, liveness, system shard.</description>

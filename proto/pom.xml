@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.halcyon</groupId>
     <artifactId>halcyon</artifactId>
-    <version>0.5.0-SNAPSHOT</version>
+    <version>0.6.0-SNAPSHOT</version>
   </parent>
   <artifactId>proto</artifactId>
   <description>The .proto files and generated stubs; nothing else.</description>

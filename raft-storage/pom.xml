@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.halcyon</groupId>
     <artifactId>halcyon</artifactId>
-    <version>0.5.0-SNAPSHOT</version>
+    <version>0.6.0-SNAPSHOT</version>
   </parent>
   <artifactId>raft-storage</artifactId>
   <description>MVCC over RocksDB, the Ratis adapter and state machine, snapshots.</description>

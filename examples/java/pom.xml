@@ -14,7 +14,7 @@
     <dependency>
       <groupId>io.halcyon</groupId>
       <artifactId>client</artifactId>
-      <version>0.5.0-SNAPSHOT</version>
+      <version>0.6.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -10,9 +10,9 @@ metadata:
   labels:
     app.kubernetes.io/name: halcyon
     app.kubernetes.io/instance: halcyon
-    app.kubernetes.io/version: "0.5.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: halcyon-0.5.0
+    helm.sh/chart: halcyon-0.6.0
     app.kubernetes.io/component: node
 spec:
   podSelector:
@@ -48,9 +48,9 @@ metadata:
   labels:
     app.kubernetes.io/name: halcyon
     app.kubernetes.io/instance: halcyon
-    app.kubernetes.io/version: "0.5.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: halcyon-0.5.0
+    helm.sh/chart: halcyon-0.6.0
     app.kubernetes.io/component: router
 spec:
   podSelector:
@@ -76,9 +76,9 @@ metadata:
   labels:
     app.kubernetes.io/name: halcyon
     app.kubernetes.io/instance: halcyon
-    app.kubernetes.io/version: "0.5.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: halcyon-0.5.0
+    helm.sh/chart: halcyon-0.6.0
     app.kubernetes.io/component: node
 spec:
   maxUnavailable: 1
@@ -96,9 +96,9 @@ metadata:
   labels:
     app.kubernetes.io/name: halcyon
     app.kubernetes.io/instance: halcyon
-    app.kubernetes.io/version: "0.5.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: halcyon-0.5.0
+    helm.sh/chart: halcyon-0.6.0
     app.kubernetes.io/component: router
 spec:
   maxUnavailable: 1
@@ -116,9 +116,9 @@ metadata:
   labels:
     app.kubernetes.io/name: halcyon
     app.kubernetes.io/instance: halcyon
-    app.kubernetes.io/version: "0.5.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: halcyon-0.5.0
+    helm.sh/chart: halcyon-0.6.0
 automountServiceAccountToken: false
 ---
 # Source: halcyon/templates/contacts.yaml
@@ -130,9 +130,9 @@ metadata:
   labels:
     app.kubernetes.io/name: halcyon
     app.kubernetes.io/instance: halcyon
-    app.kubernetes.io/version: "0.5.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: halcyon-0.5.0
+    helm.sh/chart: halcyon-0.6.0
 data:
   nodes: halcyon-node-0.halcyon-nodes.halcyon.svc.cluster.local:7410,halcyon-node-1.halcyon-nodes.halcyon.svc.cluster.local:7410,halcyon-node-2.halcyon-nodes.halcyon.svc.cluster.local:7410
   count: "3"
@@ -147,9 +147,9 @@ metadata:
     halcyon.io/metrics: "true"
     app.kubernetes.io/name: halcyon
     app.kubernetes.io/instance: halcyon
-    app.kubernetes.io/version: "0.5.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: halcyon-0.5.0
+    helm.sh/chart: halcyon-0.6.0
     app.kubernetes.io/component: node
 spec:
   clusterIP: None
@@ -172,9 +172,9 @@ metadata:
   labels:
     app.kubernetes.io/name: halcyon
     app.kubernetes.io/instance: halcyon
-    app.kubernetes.io/version: "0.5.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: halcyon-0.5.0
+    helm.sh/chart: halcyon-0.6.0
     app.kubernetes.io/component: router
 spec:
   type: ClusterIP
@@ -197,9 +197,9 @@ metadata:
     halcyon.io/metrics: "true"
     app.kubernetes.io/name: halcyon
     app.kubernetes.io/instance: halcyon
-    app.kubernetes.io/version: "0.5.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: halcyon-0.5.0
+    helm.sh/chart: halcyon-0.6.0
     app.kubernetes.io/component: router
 spec:
   clusterIP: None
@@ -220,9 +220,9 @@ metadata:
   labels:
     app.kubernetes.io/name: halcyon
     app.kubernetes.io/instance: halcyon
-    app.kubernetes.io/version: "0.5.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: halcyon-0.5.0
+    helm.sh/chart: halcyon-0.6.0
     app.kubernetes.io/component: router
 spec:
   replicas: 2
@@ -240,8 +240,8 @@ spec:
         app.kubernetes.io/instance: halcyon
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: halcyon
-        app.kubernetes.io/version: 0.5.0-SNAPSHOT
-        helm.sh/chart: halcyon-0.5.0
+        app.kubernetes.io/version: 0.6.0-SNAPSHOT
+        helm.sh/chart: halcyon-0.6.0
     spec:
       affinity:
         podAntiAffinity:
@@ -298,7 +298,7 @@ spec:
           value: /tls/tls.crt
         - name: HALCYON_TLS_KEY
           value: /tls/tls.key
-        image: halcyon:0.5.0-SNAPSHOT
+        image: halcyon:0.6.0-SNAPSHOT
         imagePullPolicy: IfNotPresent
         lifecycle:
           preStop:
@@ -383,9 +383,9 @@ metadata:
   labels:
     app.kubernetes.io/name: halcyon
     app.kubernetes.io/instance: halcyon
-    app.kubernetes.io/version: "0.5.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: halcyon-0.5.0
+    helm.sh/chart: halcyon-0.6.0
     app.kubernetes.io/component: node
   annotations:
     halcyon.io/zones: Nodes learn their zones only from Kubernetes 1.35 on, with the default topology.zoneKey. Otherwise set topology.readNodeLabels, or a shard's replicas may share a zone.
@@ -409,8 +409,8 @@ spec:
         app.kubernetes.io/instance: halcyon
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: halcyon
-        app.kubernetes.io/version: 0.5.0-SNAPSHOT
-        helm.sh/chart: halcyon-0.5.0
+        app.kubernetes.io/version: 0.6.0-SNAPSHOT
+        helm.sh/chart: halcyon-0.6.0
     spec:
       affinity:
         podAntiAffinity:
@@ -505,7 +505,7 @@ spec:
           value: /tls/tls.crt
         - name: HALCYON_NODE_TLS_KEY
           value: /tls/tls.key
-        image: halcyon:0.5.0-SNAPSHOT
+        image: halcyon:0.6.0-SNAPSHOT
         imagePullPolicy: IfNotPresent
         lifecycle:
           preStop:

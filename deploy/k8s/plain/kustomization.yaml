@@ -16,7 +16,7 @@ resources:
 images:
   - name: halcyon
     newName: registry.example.com/halcyon
-    newTag: 0.5.0
+    newTag: 0.6.0
 # For applications that never retry a transaction, uncomment this patch.
 # patches:
 #   - target: {kind: Deployment, name: halcyon-router}

@@ -9,7 +9,7 @@ import io.halcyon.proto.v1.RouterStatus;
 import org.junit.jupiter.api.Test;
 
 class UpgradeTest {
-  private static final String NEW = "0.5.0-SNAPSHOT+1a2b3c4d";
+  private static final String NEW = "0.6.0-SNAPSHOT+1a2b3c4d";
   private static final String RELEASED = "0.4.0+2bc8f801";
 
   private final ClusterState.Builder state = ClusterState.newBuilder().setLevel(21);
