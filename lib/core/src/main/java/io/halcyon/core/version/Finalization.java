@@ -3,10 +3,10 @@ package io.halcyon.core.version;
 /// The cluster versions before and after an upgrade to this release is finalized (docs/adr/0028).
 public final class Finalization {
   /// The version of the previous release, whose processes can run beside this one's.
-  public static final int BEFORE = 21;
+  public static final int BEFORE = 22;
 
   /// The version of a finalized or new cluster.
-  public static final int AFTER = 22;
+  public static final int AFTER = 23;
 
   private Finalization() {}
 
