@@ -32,7 +32,7 @@
 {{- end -}}
 {{- end -}}
 
-{{/* A StatefulSet replaces one pod at a time, but a new node waits until all nodes before 0.4.0 have stopped. */}}
+{{/* A StatefulSet replaces one pod at a time, but a new node waits until all nodes before 0.5.0 have stopped. */}}
 {{- define "halcyon.checkRelease" -}}
 {{- $image := "" -}}
 {{- range .running.spec.template.spec.containers -}}
@@ -41,10 +41,10 @@
 {{- $tag := regexFind "^[0-9]+[.][0-9]+[.][0-9]+" (last (splitList ":" $image)) -}}
 {{- $release := default (dig "metadata" "labels" "app.kubernetes.io/version" "" .running) $tag -}}
 {{- $pods := add (int .running.spec.replicas) (int (dig "status" "replicas" 0 .running)) -}}
-{{- if and $pods (regexMatch "^0[.][1-3][.]" $release) (ne $image (include "halcyon.image" .root)) -}}
+{{- if and $pods (regexMatch "^0[.][1-4][.]" $release) (ne $image (include "halcyon.image" .root)) -}}
   {{- $full := include "halcyon.fullname" .root -}}
   {{- fail (join "\n" (list
-    (printf "the nodes run %s, and only 0.4.0 can be upgraded one pod at a time. Either upgrade to 0.4.0 and finalize that, or stop the cluster with this command, wait until its pods are gone, and repeat this upgrade, which then migrates the data:" $release)
+    (printf "the nodes run %s, and only 0.5.0 can be upgraded one pod at a time. Either upgrade release by release to 0.5.0 and finalize each upgrade, or stop the cluster with this command, wait until its pods are gone, and repeat this upgrade, which then migrates the data:" $release)
     (printf "  kubectl -n %s scale --replicas=0 deployment/%s-router statefulset/%s-node" .root.Release.Namespace $full $full))) -}}
 {{- end -}}
 {{- end -}}

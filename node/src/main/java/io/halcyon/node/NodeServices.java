@@ -6,7 +6,6 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.node.cluster.ClusterView;
 import io.halcyon.node.identity.NodeDirectory;
-import io.halcyon.node.identity.NodeIdentity;
 import io.halcyon.node.membership.MembershipPort;
 import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.replica.host.Replica;
@@ -22,8 +21,6 @@ import io.halcyon.proto.internal.v1.HashReplicaRequest;
 import io.halcyon.proto.internal.v1.HashReplicaResponse;
 import io.halcyon.proto.internal.v1.HelloRequest;
 import io.halcyon.proto.internal.v1.HelloResponse;
-import io.halcyon.proto.internal.v1.IntroduceRequest;
-import io.halcyon.proto.internal.v1.IntroduceResponse;
 import io.halcyon.proto.internal.v1.LeaveRequest;
 import io.halcyon.proto.internal.v1.LeaveResponse;
 import io.halcyon.proto.internal.v1.MoveTokensRequest;
@@ -100,17 +97,6 @@ final class NodeServices {
     @Override
     public RegisterResponse register(RegisterRequest request) {
       return current().systemLeader().register(request);
-    }
-
-    /// A node of release 0.4.0 activates only after every member has answered this.
-    @Override
-    public IntroduceResponse introduce(IntroduceRequest request) {
-      NodeIdentity own = current().identity();
-      return IntroduceResponse.newBuilder()
-          .setNodeId(own.node().value())
-          .setIncarnation(own.incarnation())
-          .setHlc(node.clock().tick())
-          .build();
     }
 
     @Override

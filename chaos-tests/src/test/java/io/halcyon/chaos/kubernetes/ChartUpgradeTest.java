@@ -87,13 +87,13 @@ class ChartUpgradeTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0.1.0-SNAPSHOT, own-build", "0.3.0, 0.3.0", "0.4.0, 0.3.0"})
+  @CsvSource({"0.1.0-SNAPSHOT, own-build", "0.4.0, 0.4.0", "0.5.0, 0.4.0"})
   void aReleaseBeforeThePreviousOneMustBeStoppedFirst(String label, String tag) {
     assertThatThrownBy(() -> overRelease(label, tag, 3))
         .hasMessageContaining(
             "scale --replicas=0 deployment/shop-halcyon-router statefulset/shop-halcyon-node");
     assertThat(overRelease(label, tag, 0)).contains("kind: StatefulSet");
-    assertThat(overRelease(label, "0.4.0", 3)).contains("kind: StatefulSet");
+    assertThat(overRelease(label, "0.5.0", 3)).contains("kind: StatefulSet");
   }
 
   @ParameterizedTest

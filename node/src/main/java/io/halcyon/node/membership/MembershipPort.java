@@ -6,8 +6,6 @@ import io.halcyon.proto.internal.v1.ActivateResponse;
 import io.halcyon.proto.internal.v1.CreateSystemReplicaRequest;
 import io.halcyon.proto.internal.v1.HelloRequest;
 import io.halcyon.proto.internal.v1.HelloResponse;
-import io.halcyon.proto.internal.v1.IntroduceRequest;
-import io.halcyon.proto.internal.v1.IntroduceResponse;
 import io.halcyon.proto.internal.v1.LeaveRequest;
 import io.halcyon.proto.internal.v1.LeaveResponse;
 import io.halcyon.proto.internal.v1.RegisterRequest;
@@ -24,8 +22,6 @@ public interface MembershipPort {
   boolean invite(CreateSystemReplicaRequest request);
 
   RegisterResponse register(RegisterRequest request);
-
-  IntroduceResponse introduce(IntroduceRequest request);
 
   ActivateResponse activate(ActivateRequest request);
 

@@ -53,11 +53,9 @@ public final class Migration {
     this.obstacle = directory.state().filter(Migration::isDue).isPresent() ? UNDER_WAY : null;
   }
 
-  /// Returns whether a cluster state must be migrated before it is served. Grantors are missing if
-  /// the previous release was stopped right after it had raised the version from below 12.
+  /// Returns whether a cluster state must be migrated before it is served.
   public static boolean isDue(ClusterState state) {
-    return ClusterVersions.of(state) < ClusterVersions.BUILD.oldest()
-        || state.getGrantors().getCurrentCount() == 0;
+    return ClusterVersions.of(state) < ClusterVersions.BUILD.oldest();
   }
 
   /// Returns whether nodes of the previous release may take part, as in a rolling upgrade.

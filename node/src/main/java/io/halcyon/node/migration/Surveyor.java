@@ -72,22 +72,16 @@ public record Surveyor(Peers peers, String ownAddress, List<String> contacts, Ex
   }
 
   private Optional<HelloResponse> hello(String address) {
-    Optional<HelloResponse> response = Optional.empty();
     try {
-      HelloResponse hello =
-          peers.hello(address, HelloRequest.newBuilder().setWantsState(true).build());
-      response = Optional.of(hello);
-      if (isOld(hello.getNewestLevel())) {
-        // The previous release may have finalized an upgrade while this node was down.
-        response = Optional.of(hello.toBuilder().setState(peers.state(address)).build());
-      }
+      return Optional.of(
+          peers.hello(address, HelloRequest.newBuilder().setWantsState(true).build()));
     } catch (HalcyonException e) {
       log.atDebug()
           .addKeyValue("address", address)
           .addKeyValue("failure", e.failure().message())
           .log("no answer");
+      return Optional.empty();
     }
-    return response;
   }
 
   /// Returns the routers of earlier releases that are connected to the nodes at these addresses.

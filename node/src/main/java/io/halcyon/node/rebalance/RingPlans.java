@@ -6,7 +6,6 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.ring.Ring;
-import io.halcyon.core.version.Finalization;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.placement.Placement;
 import io.halcyon.proto.v1.ChangeRingRequest;
@@ -279,7 +278,7 @@ public final class RingPlans {
         .setBytes(0)
         .setStartedMillis(nowMillis)
         .setLeaving(added)
-        .setUndoing(Finalization.isDone(state.getLevel()));
+        .setUndoing(true);
   }
 
   /// Returns the state with rebalancing paused, resumed or throttled as an operator requests.

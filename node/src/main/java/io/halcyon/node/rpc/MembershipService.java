@@ -11,8 +11,6 @@ import io.halcyon.proto.internal.v1.CreateSystemReplicaRequest;
 import io.halcyon.proto.internal.v1.CreateSystemReplicaResponse;
 import io.halcyon.proto.internal.v1.HelloRequest;
 import io.halcyon.proto.internal.v1.HelloResponse;
-import io.halcyon.proto.internal.v1.IntroduceRequest;
-import io.halcyon.proto.internal.v1.IntroduceResponse;
 import io.halcyon.proto.internal.v1.LeaveRequest;
 import io.halcyon.proto.internal.v1.LeaveResponse;
 import io.halcyon.proto.internal.v1.MembershipGrpc;
@@ -57,11 +55,6 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
   @Override
   public void register(RegisterRequest request, StreamObserver<RegisterResponse> responses) {
     UnaryResponses.respond(responses, () -> port.register(request));
-  }
-
-  @Override
-  public void introduce(IntroduceRequest request, StreamObserver<IntroduceResponse> responses) {
-    UnaryResponses.respond(responses, () -> port.introduce(request));
   }
 
   @Override

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
-import io.halcyon.core.version.Finalization;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.proto.v1.AddShard;
 import io.halcyon.proto.v1.ChangeRingRequest;
@@ -140,10 +139,9 @@ class RingPlansTest {
 
   @Test
   void aRepeatedUndoChangesNothingEvenAfterAPause() {
-    ClusterState finalized = state().toBuilder().setLevel(Finalization.AFTER).build();
     var remove =
         ChangeRingRequest.newBuilder().setRemoveShard(RemoveShard.newBuilder().setShard(2)).build();
-    ClusterState removing = planned(finalized, remove);
+    ClusterState removing = planned(state(), remove);
     assertThat(RingChanges.describe(removing.getRingChange()))
         .isEqualTo("removing s2: data moves from s2 to s1");
 

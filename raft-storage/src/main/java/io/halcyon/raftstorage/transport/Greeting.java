@@ -66,7 +66,9 @@ record Greeting(
     if (!clusterId.equals(own.clusterId())) {
       return "cluster " + clusterId + ", here " + own.clusterId();
     }
-    if (!Finalization.isDone(newestClusterVersion) && !own.admitsEarlierRelease().getAsBoolean()) {
+    if (newestClusterVersion < Finalization.BEFORE
+        || (!Finalization.isDone(newestClusterVersion)
+            && !own.admitsEarlierRelease().getAsBoolean())) {
       return from.node() + " runs a release that is too old for this cluster";
     }
     if (!to.equals(own.self().node())) {

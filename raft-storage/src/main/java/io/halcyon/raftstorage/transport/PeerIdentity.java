@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param clusterId processes of another cluster are refused; 1 to 128 bytes in UTF-8
 /// @param security null for connections without TLS or authentication
-/// @param admitsEarlierRelease asked at each handshake with a process of an earlier release, which
-///   could misread the log entries that it received; must not block
+/// @param admitsEarlierRelease asked at each handshake with a process of the previous release,
+///   which could misread the log entries that it received; must not block. Older ones are always
+///   refused
 public record PeerIdentity(
     String clusterId,
     Incarnation self,

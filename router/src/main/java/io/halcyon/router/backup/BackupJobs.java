@@ -108,7 +108,6 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
           SqlState.INSUFFICIENT_PRIVILEGE,
           "only a superuser may restore, or change the retention of backups or of history");
     }
-    services.storage().requireFinalized("a backup or restore job");
     BackupSpec spec =
         parser.parse(
             Instant.ofEpochMilli(services.clock().millis()),

@@ -1,6 +1,5 @@
 package io.halcyon.router.health;
 
-import io.halcyon.core.version.Finalization;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.router.admin.ClusterDiagnostics;
 import io.halcyon.router.admin.Finding;
@@ -29,9 +28,7 @@ public final class HealthChecks {
     // SQL would wait for a shard that has no leader.
     if (findings.stream().noneMatch(each -> each.severity() == Finding.Severity.CRITICAL)) {
       for (SqlCheck check : SqlCheck.values()) {
-        if (!check.needsFinalization() || Finalization.isDone(cluster.getState().getLevel())) {
-          findings.addAll(sql.apply(check));
-        }
+        findings.addAll(sql.apply(check));
       }
     }
     findings.sort(Comparator.comparing(Finding::severity));

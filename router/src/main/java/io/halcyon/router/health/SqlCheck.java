@@ -24,14 +24,6 @@ public enum SqlCheck {
     List<Map<String, String>> run(String sql);
   }
 
-  /// Returns whether routers of the previous release lack the views that it reads.
-  boolean needsFinalization() {
-    return switch (this) {
-      case LOCKS, INDEXES, REPLICATION -> false;
-      case JOBS, USAGE, LIMITS -> true;
-    };
-  }
-
   /// Blocks. A failure becomes a finding, so that it does not hide the others.
   public List<Finding> run(Queries queries, Audience audience) {
     try {

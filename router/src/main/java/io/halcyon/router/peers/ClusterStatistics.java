@@ -93,9 +93,6 @@ public final class ClusterStatistics implements StatisticsSource, AutoCloseable 
       Round round = broadcast(question(kind).setDatabase(database).setWithUsage(withUsage));
       StatisticsReport report = local.report(scope, database);
       round.answers.forEach(answer -> StatisticsCodec.addTo(report, answer));
-      if (withUsage && !round.answers.stream().allMatch(StatisticsAnswer::getWithUsage)) {
-        report.lacks("routers of an earlier release");
-      }
       round.silent.forEach(report::lacks);
       report.incompleteBefore(round.lostMillis);
       return report;

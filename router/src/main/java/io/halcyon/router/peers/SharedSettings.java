@@ -12,10 +12,7 @@ import io.halcyon.proto.v1.SetSystemSettingRequest;
 import io.halcyon.router.activity.StatementLog;
 import io.halcyon.router.admin.ClusterAdmin;
 import io.halcyon.router.shardmap.ClusterView;
-import io.halcyon.rpc.version.ClusterVersions;
-import io.halcyon.sql.catalog.ClusterVersionSource;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.settings.AuditSettings;
 import io.halcyon.sql.settings.SystemSettingRules;
 import io.halcyon.sql.settings.SystemSettings;
 import io.halcyon.sql.settings.TransactionModes;
@@ -121,11 +118,6 @@ public final class SharedSettings implements SystemSettings {
 
   @Override
   public void alter(@Nullable String name, @Nullable String value) {
-    if (name != null && value != null && AuditSettings.isName(name)) {
-      // A router of the previous release would ignore it.
-      ClusterVersionSource cluster = () -> ClusterVersions.of(view.current().state());
-      cluster.requireFinalized(name);
-    }
     SetSystemSettingRequest.Builder request =
         SetSystemSettingRequest.newBuilder().setName(name == null ? "" : name);
     if (value != null) {

@@ -185,11 +185,11 @@ class ClusterDiagnosticsTest {
 
   @Test
   void aRouterThatCannotServeTheClusterVersionIsAWarning() {
-    state.setLevel(21);
-    state.getNodesBuilderList().forEach(node -> node.setRelease("0.4.0").setNewestLevel(21));
+    state.setLevel(22);
+    state.getNodesBuilderList().forEach(node -> node.setRelease("0.5.0").setNewestLevel(22));
     cluster
         .getRoutersBuilder()
-        .addRouters(Build.reported("0.4.0", 1, 21).router(1, "a:7400"))
+        .addRouters(Build.reported("0.5.0", 21, 22).router(1, "a:7400"))
         .addRouters(Build.reported("0.1.0+746411f9", 1, 10).router(2, "b:7400"));
 
     assertThat(findings())
@@ -198,7 +198,7 @@ class ClusterDiagnosticsTest {
             tuple(
                 Severity.WARNING,
                 "router b:7400",
-                "cannot serve cluster version 21: it runs 0.1.0+746411f9, which supports 1 to 10"));
+                "cannot serve cluster version 22: it runs 0.1.0+746411f9, which supports 1 to 10"));
   }
 
   @Test
@@ -213,7 +213,7 @@ class ClusterDiagnosticsTest {
             ClusterVersions.WAYS_FROM_OLD_VERSION);
     assertThat(findings()).containsExactly(ways);
 
-    cluster.getRoutersBuilder().addRouters(Build.reported("0.5.0", 21, 22).router(1, "new:7400"));
+    cluster.getRoutersBuilder().addRouters(Build.reported("0.6.0", 22, 23).router(1, "new:7400"));
     assertThat(findings()).extracting(Finding::where).containsExactly("router new:7400", "cluster");
     assertThat(findings()).endsWith(ways);
   }

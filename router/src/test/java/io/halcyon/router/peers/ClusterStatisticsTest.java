@@ -75,24 +75,6 @@ class ClusterStatisticsTest {
   }
 
   @Test
-  void aRouterThatIgnoresTheRequestForUsageIsMissing() {
-    ClusterStatistics besideOld =
-        new ClusterStatistics(
-            new LocalStatistics(clock),
-            (question, _) -> {
-              RouterQuestion.Builder understood = question.toBuilder();
-              understood.getStatisticsBuilder().clearWithUsage();
-              return answer(far, understood.build());
-            },
-            3,
-            () -> true);
-
-    assertThat(near.report(StatisticsSource.Scope.USAGE, 0).missing()).isEmpty();
-    assertThat(besideOld.report(StatisticsSource.Scope.USAGE, 0).missing())
-        .containsExactly("routers of an earlier release");
-  }
-
-  @Test
   void aRouterThatLeavesBeforeAnyReportRestartsThePeriod() {
     far.ping();
     assertThat(near.routerCount()).isEqualTo(2);

@@ -12,8 +12,8 @@ public final class RingChanges {
 
   private RingChanges() {}
 
-  /// Returns whether the change reverts an earlier one. Until an upgrade is finalized, the only
-  /// sign of that is one that a pause clears.
+  /// Returns whether the change reverts an earlier one. In a change that release 0.4.0 stored, the
+  /// only sign of that is one that a pause clears.
   public static boolean isUndo(RingChange change) {
     return change.getUndoing() || change.getDespitePause();
   }

@@ -24,7 +24,7 @@ public record ClusterVersions(int oldest, int newest) {
   /// What to do about a running cluster whose version is older than this build serves.
   public static final String WAYS_FROM_OLD_VERSION =
       "Either stop all nodes and routers and start them with this release, which migrates the data,"
-          + " or upgrade to 0.4.0 first and finalize that (halcyon admin upgrade finalize)";
+          + " or first upgrade release by release to 0.5.0, and finalize each upgrade (halcyon admin upgrade finalize)";
 
   public ClusterVersions {
     if (oldest < 1 || newest < oldest) {

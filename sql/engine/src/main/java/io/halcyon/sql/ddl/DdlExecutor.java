@@ -17,8 +17,6 @@ import io.halcyon.sql.auth.role.RoleChanges;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
-import io.halcyon.sql.catalog.PredefinedRole;
-import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.store.CatalogSize;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.context.SessionContext;
@@ -132,7 +130,7 @@ public final class DdlExecutor {
         .requireUnaffected(before, editor.snapshot(), tag);
     editor.cascadeEffects().report();
     checkPrivilegesAndAssignOwners(statement, found);
-    AuditGuard.check(found, editor.snapshot(), editor.session(), editor.storage());
+    AuditGuard.check(found, editor.snapshot(), editor.session());
     LimitGuard.check(found, transaction.edit(), editor.session(), editor.storage());
     boolean superuser = PrivilegeChecker.of(found, editor.session()).isSuperuser();
     transaction
@@ -146,7 +144,6 @@ public final class DdlExecutor {
     UniqueNames.validate(before, editor.snapshot(), differences);
     RangeDdlExecutor.requireDistinctConstructors(differences, editor.snapshot());
     new DependencyValidator(editor).validate(before, differences);
-    texts.printUnlessFinalized();
     List<BackfillPlan> backfills =
         plans.stream()
             .map(plan -> plan.toBackfillPlan(editor.snapshot()))
@@ -162,7 +159,7 @@ public final class DdlExecutor {
   private String dispatch(Statement statement, boolean autocommit) {
     return switch (statement) {
       case RoleStatement.DropOwned owned -> new DropExecutor(editor).dropOwned(owned);
-      case RoleStatement role -> changeRoles(role);
+      case RoleStatement role -> new RoleChanges(editor.transaction(), editor.session()).run(role);
       case TableStatement.CreateTable create -> new CreateTableExecutor(editor).create(create);
       case TableStatement.CreateIndex create ->
           new CreateIndexExecutor(editor).create(create, autocommit);
@@ -298,20 +295,6 @@ public final class DdlExecutor {
           new CustomObjectEditor(editor).comment(comment);
       default -> new Renamer(editor).comment(comment);
     };
-  }
-
-  /// A router of the previous release would drop these privileges with its next change of the role.
-  private String changeRoles(RoleStatement statement) {
-    String tag = new RoleChanges(editor.transaction(), editor.session()).run(statement);
-    if (!editor.storage().isFinalized()) {
-      for (RoleDescriptor role : editor.transaction().snapshot().roles()) {
-        if (!role.destinations().isEmpty()
-            || role.groups().contains(PredefinedRole.START_BACKUP.id)) {
-          editor.storage().requireFinalized("a privilege for backups or destinations");
-        }
-      }
-    }
-    return tag;
   }
 
   /// Executes `VACUUM`. Garbage collection runs continuously, so this only checks that the tables

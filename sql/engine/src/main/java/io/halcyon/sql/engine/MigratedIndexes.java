@@ -2,7 +2,6 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.InvalidIndexes;
@@ -78,7 +77,7 @@ final class MigratedIndexes {
     }
   }
 
-  private static void write(StorageTransaction transaction, int migratedFrom) {
+  private void write(StorageTransaction transaction, int migratedFrom) {
     if (stored(transaction).migratedFrom() >= migratedFrom) {
       return;
     }
@@ -95,7 +94,7 @@ final class MigratedIndexes {
     if (!changed.isEmpty()) {
       CatalogEdit edit = new CatalogEdit(catalog);
       edit.replace(changed, List.of());
-      edit.write(transaction, Finalization.AFTER, _ -> false);
+      edit.write(transaction, storage.clusterVersion(), _ -> false);
     }
     long version = catalog.version() + (changed.isEmpty() ? 0 : 1);
     transaction.put(

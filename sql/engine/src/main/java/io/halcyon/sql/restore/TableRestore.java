@@ -221,15 +221,12 @@ public final class TableRestore {
           calls.requireSame(object.id());
         }
       }
-      if (Finalization.isDone(loaded.clusterVersion)) {
-        CatalogSnapshot named = edit.snapshot().whole();
-        edit.replace(
-            Lists.map(
-                objects,
-                each ->
-                    TextResolver.resolved(Objects.requireNonNull(named.find(each.id())), named)),
-            List.of());
-      }
+      CatalogSnapshot named = edit.snapshot().whole();
+      edit.replace(
+          Lists.map(
+              objects,
+              each -> TextResolver.resolved(Objects.requireNonNull(named.find(each.id())), named)),
+          List.of());
     }
     loaded.oidRows.forEach(rows -> rows.rewrite(transaction, edit.snapshot(), renumbering));
     List<Integer> tables =

@@ -74,7 +74,7 @@ public interface Storage extends ClusterVersionSource {
   long bytesOf(List<byte[]> prefixes);
 
   /// Estimates for each prefix the uncompressed size of the keys that exist and their values.
-  /// Unlike {@link #bytesOf}, it never counts deleted keys. The upgrade must be finalized.
+  /// Unlike {@link #bytesOf}, it never counts deleted keys.
   ///
   /// @param blocks about how many blocks each shard reads; smaller data is measured exactly
   long[] liveBytesOf(List<byte[]> prefixes, int blocks);

@@ -2,11 +2,11 @@ package io.halcyon.sql.answer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.answer.AnswerCorpus.Entry;
 import io.halcyon.sql.catalog.StoredText;
 import io.halcyon.sql.catalog.StoredTexts;
 import io.halcyon.sql.catalog.store.CatalogStore;
+import io.halcyon.sql.engine.EarlierForms;
 import io.halcyon.sql.engine.SessionRunner;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,8 +34,7 @@ class SessionAnswerTest {
     replay(name, placement.in(new SessionRunner()::ask));
   }
 
-  /// Until the upgrade is finalized, stored SQL has names. Afterwards it gets ids as DDL concerns
-  /// it.
+  /// Stored SQL of release 0.4.0 has names, and gets ids as DDL concerns it.
   @ParameterizedTest
   @CsvSource({
     "stored-forms, 1000",
@@ -48,16 +47,15 @@ class SessionAnswerTest {
     "dependants, 1000",
     "partitions, 40"
   })
-  void soAreTheyDuringAnUpgrade(String name, int finalizedAfter) {
+  void soAreTheyOverStoredNames(String name, int namedUntil) {
     SessionRunner sql = new SessionRunner();
     AtomicInteger statements = new AtomicInteger();
     replay(
         name,
         statement -> {
-          boolean finalized = statements.getAndIncrement() >= finalizedAfter;
-          sql.storage.level = finalized ? Finalization.AFTER : Finalization.BEFORE;
           Answer answer = sql.ask(statement);
-          if (!finalized) {
+          if (statements.getAndIncrement() < namedUntil) {
+            EarlierForms.withNames(sql.storage);
             assertThat(sql.storage.readSnapshot(CatalogStore::load).all())
                 .flatMap(StoredTexts::of)
                 .noneMatch(StoredText::hasIds);

@@ -1,18 +1,14 @@
 package io.halcyon.sql.ddl;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.catalog.StoredTexts;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.SessionRunner;
-import io.halcyon.sql.error.SqlError;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What one session's recorded answers cannot show: other sessions, privileges, the texts of dumps,
@@ -133,26 +129,6 @@ class StoredSqlTest {
     assertThat(sql.sqlState(change)).isEqualTo("2BP01");
   }
 
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {
-        "create function f(int) returns int return 2 | create view v as select f(1)",
-        "create view v as select f(1) | create function f(int) returns int return 2",
-        "alter function other rename to f | create policy p on t using (f(k) = 2)",
-        "create function f(int) returns int return 2 | create function g() returns int return f(1)"
-      })
-  void untilFinalizedAnOverloadConflictsWithTheConcurrentCallsThatItWouldTake(
-      String open, String meanwhile) {
-    sql.storage.level = Finalization.BEFORE;
-    EngineRunner first = new EngineRunner(sql.storage);
-    sql.run("create function f(bigint) returns int return 1; create table t (k int)");
-    sql.run("create function other(int) returns int return 2");
-
-    assertThatThrownBy(() -> first.block(() -> sql.run(meanwhile), open, "meanwhile"))
-        .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("40001"));
-  }
-
   @Test
   void anOverloadThatTakesNoConcurrentCallCommits() {
     sql.run("create function f(bigint) returns int return 1");
@@ -220,17 +196,6 @@ class StoredSqlTest {
 
     assertThat(sql.ask("table v")).isEqualTo(expected);
     assertThat(sql.ask("table copy")).isEqualTo(expected);
-  }
-
-  @Test
-  void untilFinalizedAnOverloadThatNoCastAvoidsIsRefused() {
-    sql.storage.level = Finalization.BEFORE;
-    sql.run("create function f(anyelement) returns int language sql as 'select 1'");
-    sql.run("create view v as select f(0)");
-
-    assertThat(sql.sqlState("create function f(int) returns int language sql as 'select 2'"))
-        .isEqualTo("55000");
-    assertThat(sql.run("table v")).containsExactly("1");
   }
 
   @ParameterizedTest

@@ -11,13 +11,17 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.StoredText;
+import io.halcyon.sql.catalog.StoredTexts;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.sql.catalog.store.CatalogStore;
+import io.halcyon.sql.reference.TextPrinter;
+import io.halcyon.sql.type.Collation;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.UnaryOperator;
+import java.util.function.BiFunction;
 
 /// Turns a stored catalog into the forms that earlier releases wrote.
 public final class EarlierForms {
@@ -25,23 +29,69 @@ public final class EarlierForms {
 
   /// Removes fields from the objects with a name.
   public static void withoutFields(InMemoryStorage storage, String name, String... fields) {
-    change(
+    changeJson(
         storage,
-        name,
-        object -> {
-          ObjectNode json = DescriptorCodec.JSON.valueToTree(object);
-          return DescriptorCodec.parse(json.without(List.of(fields)).toString().getBytes(UTF_8));
+        (object, json) ->
+            (object.name().equals(name) ? json.without(List.of(fields)) : json).toString());
+  }
+
+  /// Removes the settings that indexes have recorded.
+  public static void withoutIndexSettings(InMemoryStorage storage) {
+    changeJson(
+        storage,
+        (_, json) -> {
+          json.path("indexes").forEach(index -> ((ObjectNode) index).remove("settings"));
+          return json.toString();
         });
   }
 
-  private static void change(InMemoryStorage storage, String name, UnaryOperator<Descriptor> how) {
-    storage.update(transaction -> {
+  /// Makes the collation `C` of all objects convert and classify all letters.
+  public static void withoutAsciiMarks(InMemoryStorage storage) {
+    changeJson(storage, (_, json) -> json.toString().replace(Collation.ASCII_MARK, ""));
+  }
+
+  /// Replaces the ids in all stored SQL with names.
+  public static void withNames(InMemoryStorage storage) {
+    var _ =
+        change(
+            storage,
+            (object, catalog) ->
+                Lists.any(StoredTexts.of(object), StoredText::hasIds)
+                    ? TextPrinter.withNames(object, catalog)
+                    : object);
+  }
+
+  private static void changeJson(
+      InMemoryStorage storage, BiFunction<Descriptor, ObjectNode, String> how) {
+    assertThat(
+            change(
+                storage,
+                (object, _) -> {
+                  ObjectNode json = DescriptorCodec.JSON.valueToTree(object);
+                  String changed = how.apply(object, json.deepCopy());
+                  return changed.equals(json.toString())
+                      ? object
+                      : DescriptorCodec.parse(changed.getBytes(UTF_8));
+                }))
+        .isTrue();
+  }
+
+  /// Returns whether any object has changed.
+  private static boolean change(
+      InMemoryStorage storage, BiFunction<Descriptor, CatalogSnapshot, Descriptor> how) {
+    return storage.transact(transaction -> {
       CatalogSnapshot catalog = CatalogStore.load(transaction);
-      List<Descriptor> named = Lists.filter(catalog.all(), each -> each.name().equals(name));
-      assertThat(Lists.map(named, how)).isNotEqualTo(named);
-      CatalogEdit edit = new CatalogEdit(catalog);
-      named.forEach(each -> edit.put(how.apply(each)));
-      edit.write(transaction, Finalization.BEFORE, _ -> true);
+      List<Descriptor> changed =
+          catalog.all().stream()
+              .map(each -> how.apply(each, catalog))
+              .filter(each -> !each.equals(catalog.find(each.id())))
+              .toList();
+      if (!changed.isEmpty()) {
+        CatalogEdit edit = new CatalogEdit(catalog);
+        edit.replace(changed, List.of());
+        edit.write(transaction, Finalization.BEFORE, _ -> true);
+      }
+      return !changed.isEmpty();
     });
   }
 

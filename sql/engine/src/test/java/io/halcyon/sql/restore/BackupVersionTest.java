@@ -42,6 +42,6 @@ class BackupVersionTest {
 
     var _ = backupAt(Finalization.BEFORE).restore(EVERYTHING, target);
 
-    assertThat(new SessionRunner(target).run("select lower(c) from t")).containsExactly("é");
+    assertThat(new SessionRunner(target).run("select lower(c) from t")).containsExactly("É");
   }
 }

@@ -7,7 +7,6 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -295,16 +294,6 @@ class DatabaseCopyTest {
 
     assertThat(source.run("select count(*) from halcyon_jobs")).containsExactly("0");
     assertThat(source.run("select count(*) from pg_database")).containsExactly("2");
-  }
-
-  @Test
-  void templatesWaitForTheUpgrade() {
-    storage.level = Finalization.BEFORE;
-
-    assertThat(admin.sqlState("create database copy template source")).isEqualTo("55000");
-    assertThat(admin.sqlState("alter database source is_template true")).isEqualTo("55000");
-    assertThat(admin.sqlState("create database copy template template1 is_template false"))
-        .isNull();
   }
 
   @Test

@@ -94,26 +94,17 @@ public final class ExpressionCodec {
   ///
   /// @param width the number of input columns
   public static boolean writes(BoundExpression expression, int width) {
-    return writes(expression, width, false);
+    return writes(expression, width, 0);
   }
 
-  /// @param finalized whether all nodes know the casts through text and the {@link ZoneVariants}
-  public static boolean writes(BoundExpression expression, int width, boolean finalized) {
-    return writes(expression, width, finalized, 0);
-  }
-
-  private static boolean writes(
-      BoundExpression expression, int width, boolean finalized, int depth) {
+  private static boolean writes(BoundExpression expression, int width, int depth) {
     boolean own =
         switch (expression) {
           case BoundExpression.Column column -> column.levelsUp() == 0 && column.index() < width;
           case BoundExpression.Call call ->
-              !call.variadicArray()
-                  && !SearchObjects.needsCatalog(call)
-                  && (finalized || !ZoneVariants.isVariant(call.function()));
+              !call.variadicArray() && !SearchObjects.needsCatalog(call);
           case BoundExpression.TextConversion(_, var type, _, var operand) ->
-              finalized
-                  && READ_WITHOUT_SETTINGS.contains(type)
+              READ_WITHOUT_SETTINGS.contains(type)
                   && WRITTEN_WITHOUT_SETTINGS.contains(operand.type());
           case BoundExpression.Constant constant ->
               constant.value() == null || ValueCodec.writes(constant.type());
@@ -138,7 +129,7 @@ public final class ExpressionCodec {
         && expression.type().details() == null
         && depth <= DEPTH_MAX
         && BoundTrees.functions(expression).stream().allMatch(ExpressionCodec::isSameEverywhere)
-        && BoundTrees.allChildren(expression, child -> writes(child, width, finalized, depth + 1));
+        && BoundTrees.allChildren(expression, child -> writes(child, width, depth + 1));
   }
 
   /// A shard knows nothing of the session, such as its time zone.
@@ -152,7 +143,6 @@ public final class ExpressionCodec {
         && Functions.find(function.id()) != null;
   }
 
-  /// Only a finalized cluster has variants for ASCII and for time zones.
   private static int code(Function function) {
     return function.id()
         | (function.asciiOnly() ? ASCII_ONLY : 0)

@@ -56,7 +56,6 @@ public record Fragment(
   /// Earlier releases must reject joins rather than ignore them.
   private static final int VERSION_WITH_JOINS = 2;
 
-  /// Only a finalized cluster is sent lookups.
   private static final int VERSION_WITH_LOOKUP = 3;
 
   private static final int DESCENDING = 1;

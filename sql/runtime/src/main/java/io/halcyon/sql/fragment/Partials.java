@@ -36,8 +36,7 @@ public final class Partials {
     return call.type().equals(Types.FLOAT8) && call.function().arguments().contains(Types.VECTOR);
   }
 
-  /// @param finalized whether the upgrade of the cluster is finalized
-  public static boolean exist(BoundExpression.Aggregate aggregate, boolean finalized) {
+  public static boolean exist(BoundExpression.Aggregate aggregate) {
     BoundExpression filter = aggregate.filter();
     return Aggregates.merges(
             aggregate.function(),
@@ -47,7 +46,7 @@ public final class Partials {
             .allMatch(a ->
                 isModest(a)
                     && StateCodec.writes(a.type())
-                    && ExpressionCodec.writes(a, Integer.MAX_VALUE, finalized))
-        && (filter == null || ExpressionCodec.writes(filter, Integer.MAX_VALUE, finalized));
+                    && ExpressionCodec.writes(a, Integer.MAX_VALUE))
+        && (filter == null || ExpressionCodec.writes(filter, Integer.MAX_VALUE));
   }
 }

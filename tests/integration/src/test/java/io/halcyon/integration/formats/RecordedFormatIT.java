@@ -62,15 +62,15 @@ class RecordedFormatIT {
 
   /// The cluster versions of the first release and of the previous one.
   @ParameterizedTest
-  @ValueSource(ints = {10, 21})
+  @ValueSource(ints = {10, 22})
   void dataOfAReleaseIsReadAndWritten(int level) throws IOException {
     readAndWrite(level);
   }
 
-  /// The cluster versions of 0.2.0, of 0.3.0 and of this release.
+  /// The cluster versions of 0.2.0, 0.3.0 and 0.4.0.
   @Tag("slow")
   @ParameterizedTest
-  @ValueSource(ints = {15, 17, 22})
+  @ValueSource(ints = {15, 17, 21})
   void dataOfAnotherReleaseIsReadAndWritten(int level) throws IOException {
     readAndWrite(level);
   }

@@ -192,7 +192,7 @@ public final class TokenExports {
         : new Page(records, page.getCount(), rest);
   }
 
-  /// Routers and nodes of the previous release ignore the request's tokens.
+  /// Routers and nodes of release 0.4.0 ignore the request's tokens.
   private static Page only(TokenSet tokens, byte[] records, List<Part.Tokens> rest) {
     RecordWriter kept = new RecordWriter(records.length);
     for (RecordReader record = new RecordReader(records); record.next(); ) {

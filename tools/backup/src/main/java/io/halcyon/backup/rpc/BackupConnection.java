@@ -61,7 +61,7 @@ public final class BackupConnection implements Loads, BackupRegistry, AutoClosea
     if (plan.hasRing()) {
       return plan;
     }
-    // A router of the previous release has the ring only in the cluster state.
+    // A router of release 0.4.0 has the ring only in the cluster state.
     RingRecord ring =
         call(
                 AdminGrpc::newBlockingStub,

@@ -2,7 +2,6 @@ package io.halcyon.cli.feed;
 
 import io.halcyon.client.FeedBatch;
 import io.halcyon.client.HalcyonClient;
-import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.router.feed.sink.FeedSink;
@@ -48,10 +47,7 @@ final class SinkProtection implements AutoCloseable {
       }
       unprotected = "";
     } catch (HalcyonException e) {
-      // Until an upgrade is finalized, feeds run without protected timestamps.
-      if (!(e.failure() instanceof Failure.Unsupported)) {
-        messages.accept("warning: the feed's position was not protected: " + e.failure().message());
-      }
+      messages.accept("warning: the feed's position was not protected: " + e.failure().message());
     }
   }
 

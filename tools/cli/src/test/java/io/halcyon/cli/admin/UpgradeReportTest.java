@@ -18,15 +18,15 @@ class UpgradeReportTest {
   @ParameterizedTest
   @EnumSource(OutputFormat.class)
   void aClusterThatIsTooOldToRollIsGivenBothWays(OutputFormat format) {
-    assertThat(besideANewRouter("0.3.0", 17, format))
+    assertThat(besideANewRouter("0.4.0", 21, format))
         .contains(ClusterVersions.WAYS_FROM_OLD_VERSION)
         .doesNotContain("still to upgrade");
   }
 
   @Test
   void aRollingUpgradeNamesWhatIsLeft() {
-    assertThat(besideANewRouter("0.4.0", 21, OutputFormat.TABLE))
-        .contains("the cluster version is 21; still to upgrade: n1");
+    assertThat(besideANewRouter("0.5.0", 22, OutputFormat.TABLE))
+        .contains("the cluster version is 22; still to upgrade: n1");
   }
 
   private static String besideANewRouter(String release, int version, OutputFormat format) {
@@ -38,7 +38,7 @@ class UpgradeReportTest {
         .setId(1)
         .setRelease(release)
         .setNewestLevel(version);
-    cluster.getRoutersBuilder().addRouters(Build.reported("0.5.0", 21, 22).router(1, "new:7400"));
+    cluster.getRoutersBuilder().addRouters(Build.reported("0.6.0", 22, 23).router(1, "new:7400"));
     var out = new ByteArrayOutputStream();
     try (Terminal terminal = Terminal.of(InputStream.nullInputStream(), out, out, false)) {
       new UpgradeReport(cluster.build()).print(terminal, format);

@@ -5,7 +5,6 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.AclEntry;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.ClusterVersionSource;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
@@ -33,21 +32,9 @@ public final class AuditGuard {
 
   /// Checks the change of one statement.
   ///
-  /// @throws SqlError 42501 if it takes something from an audit role, and the user is no superuser;
-  ///   55000 if it stores a setting that routers of the previous release cannot read
-  public static void check(
-      CatalogSnapshot before,
-      CatalogSnapshot after,
-      SessionContext session,
-      ClusterVersionSource cluster) {
+  /// @throws SqlError 42501 if it takes something from an audit role, and the user is no superuser
+  public static void check(CatalogSnapshot before, CatalogSnapshot after, SessionContext session) {
     List<DescriptorDiff> changes = DescriptorDiff.between(before.whole(), after.whole());
-    if (!cluster.isFinalized()) {
-      DescriptorDiff.written(changes).stream()
-          .flatMap(AuditGuard::storedSettings)
-          .flatMap(settings -> settings.keySet().stream())
-          .filter(AuditSettings::isName)
-          .forEach(cluster::requireFinalized);
-    }
     List<DescriptorDiff> losses =
         changes.stream().filter(change -> isLoss(change, after.whole())).toList();
     if (!losses.isEmpty() && !PrivilegeChecker.of(before, session).isSuperuser()) {

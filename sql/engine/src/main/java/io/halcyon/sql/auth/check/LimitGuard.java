@@ -4,7 +4,6 @@ import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.auth.role.LimitChanges;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.ClusterVersionSource;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
@@ -55,14 +54,10 @@ public final class LimitGuard {
 
   /// Called when new objects have their owners. Gives new roles and databases their limits.
   ///
-  /// @throws SqlError 42501 for an escape; 53400 for passing a limit; 55000 for a limit that
-  ///   routers of the previous release would ignore
+  /// @throws SqlError 42501 for an escape; 53400 for passing a limit
   public static void check(
       CatalogSnapshot before, CatalogEdit edit, SessionContext session, Storage cluster) {
     List<DescriptorDiff> changes = DescriptorDiff.between(before.whole(), edit.snapshot().whole());
-    if (!cluster.isFinalized()) {
-      changes.forEach(change -> requireNoNewLimit(change, cluster));
-    }
     if (!changes.isEmpty() && !LimitChanges.isAdministrator(before, session)) {
       changes.forEach(new LimitGuard(before, edit, session)::check);
     }
@@ -86,19 +81,6 @@ public final class LimitGuard {
       }
     }
     return tables;
-  }
-
-  /// The previous release would ignore limits. It accepts `temp_file_limit`, so that stays
-  /// accepted.
-  private static void requireNoNewLimit(DescriptorDiff change, ClusterVersionSource cluster) {
-    Limits now = Limits.of(change.newDescriptor());
-    for (Limit limit : Limit.ALL) {
-      if (limit != Limit.TEMPORARY_BYTES
-          && now.has(limit)
-          && now.get(limit) != Limits.of(change.oldDescriptor()).get(limit)) {
-        cluster.requireFinalized(limit.setting());
-      }
-    }
   }
 
   private void check(DescriptorDiff change) {

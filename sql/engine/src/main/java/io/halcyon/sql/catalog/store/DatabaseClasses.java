@@ -1,7 +1,6 @@
 package io.halcyon.sql.catalog.store;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.ClusterVersionSource;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.DefaultPrivilege;
 import io.halcyon.sql.catalog.Descriptor;
@@ -107,12 +106,6 @@ public record DatabaseClasses(long mask) {
       mask |= condition.test(number) ? 1L << number : 0;
     }
     return new DatabaseClasses(mask);
-  }
-
-  /// Returns the set as leases and fences may store it. The previous release knows no classes, so
-  /// until the upgrade is finalized, any class stands for all.
-  public DatabaseClasses storableIn(ClusterVersionSource cluster) {
-    return isEmpty() || cluster.isFinalized() ? this : ALL;
   }
 
   public DatabaseClasses union(DatabaseClasses other) {

@@ -119,7 +119,7 @@ public final class SavedCatalog {
         versions);
   }
 
-  /// No earlier release marked a table with one of this release's versions.
+  /// Release 0.4.0 or an earlier one may have written the entries of a table with a lower mark.
   private boolean isOfEarlierRelease(TableDescriptor table) {
     return versions.getOrDefault(table.id(), 0) < Finalization.BEFORE;
   }

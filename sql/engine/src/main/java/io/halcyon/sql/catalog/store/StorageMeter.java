@@ -191,7 +191,7 @@ public final class StorageMeter {
     }
     gained.forEach((holder, prefixes) -> {
       Limits limits = Limits.of(before.whole().find(holder));
-      if (limits.has(Limit.STORED_BYTES) && storage.isFinalized()) {
+      if (limits.has(Limit.STORED_BYTES)) {
         List<byte[]> old = new ArrayList<>(KeyQuotas.prefixesOf(before, holder));
         StorageAccount.rangesOf(before, holder).forEach(range -> old.add(range.prefix()));
         long stored = StorageAccount.liveBytes(storage, old, StorageAccount.PRECISE_BLOCKS);
@@ -269,7 +269,7 @@ public final class StorageMeter {
               });
         }
         for (RoleDescriptor role : whole.roles()) {
-          if (Limits.of(role).has(Limit.STORED_BYTES) && storage.isFinalized()) {
+          if (Limits.of(role).has(Limit.STORED_BYTES)) {
             List<byte[]> keys = KeyQuotas.prefixesOf(whole, role.id());
             byOwner.merge(role.id(), StorageAccount.liveBytes(storage, keys, blocks), Long::sum);
           }
@@ -293,12 +293,8 @@ public final class StorageMeter {
       }
     }
     Map<Integer, Long> byOwner = new HashMap<>();
-    prefixes.forEach((owner, own) ->
-        byOwner.put(
-            owner,
-            storage.isFinalized()
-                ? StorageAccount.liveBytes(storage, own, blocks)
-                : storage.bytesOf(own)));
+    prefixes.forEach(
+        (owner, own) -> byOwner.put(owner, StorageAccount.liveBytes(storage, own, blocks)));
     return byOwner;
   }
 }

@@ -19,7 +19,7 @@ public final class StorageOrigin {
     return storage.mayHave(CatalogIndex.CLUSTER_NONCE.key().toBytes());
   }
 
-  /// Blocks. Requires a finalized upgrade.
+  /// Blocks.
   public static String of(Storage storage, SequenceDescriptor sequence) {
     byte[] key = CatalogIndex.CLUSTER_NONCE.key().distributedBy(0, 0).toBytes();
     byte[] nonce = storage.readSnapshot(snapshot -> snapshot.getValidated(key));

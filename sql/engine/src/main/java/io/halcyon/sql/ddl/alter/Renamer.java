@@ -397,7 +397,6 @@ public final class Renamer {
     }
     if (editor.view().find(of.parts()) instanceof ViewDescriptor view) {
       int place = view.columnNumber(name.last()) - 1;
-      editor.storage().requireFinalized("a comment on a column of a view");
       put(view.commenting(place, text));
       return;
     }

@@ -6,7 +6,6 @@ import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.ClusterVersionSource;
 import io.halcyon.sql.catalog.CronObjects;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
@@ -47,10 +46,7 @@ public final class CronExtension {
   /// Returns the DDL that must precede a statement in its transaction: the extension's script if
   /// the statement creates the extension, and otherwise none.
   public static List<Statement> scriptFor(
-      Statement statement,
-      CatalogSnapshot catalog,
-      SessionContext session,
-      ClusterVersionSource cluster) {
+      Statement statement, CatalogSnapshot catalog, SessionContext session) {
     if (!(statement instanceof ObjectStatement.CreateExtension create)
         || !create.name().equals(Extension.PG_CRON.sqlName())) {
       return List.of();
@@ -66,7 +62,6 @@ public final class CronExtension {
               SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to create extension \"pg_cron\"")
           .withHint("Must be superuser to create this extension.");
     }
-    cluster.requireFinalized("extension \"pg_cron\"");
     if (catalog.schema(CronObjects.SCHEMA) != null) {
       throw new SqlError(SqlState.DUPLICATE_SCHEMA, "schema \"cron\" already exists")
           .withHint("The extension creates that schema. Rename or drop the existing one.");

@@ -52,7 +52,6 @@ record DatabaseOptions(CatalogEditor editor, List<Option> options) {
     if (template == null) {
       return apply(database, true).collated(CollationOptions.ofDatabase(stated));
     }
-    editor.storage().requireFinalized("copying a database");
     DatabaseDescriptor created = apply(database.inTablespace(template.tablespace()), true);
     if (Lists.any(stated, option -> COLLATING.contains(option.name()))
         && !Collation.sameOrder(CollationOptions.ofDatabase(stated), template.collation())) {
@@ -84,9 +83,6 @@ record DatabaseOptions(CatalogEditor editor, List<Option> options) {
         changed = changed.allowingConnections(isDefault(option) || truth(option));
       } else if (option.name().equals("is_template")) {
         changed = changed.markedAsTemplate(!isDefault(option) && truth(option));
-        if (changed.template()) {
-          editor.storage().requireFinalized("IS_TEMPLATE");
-        }
       } else if (option.name().equals("tablespace") && !isDefault(option)) {
         changed = new TablePlacement(editor).move(changed, text(option));
       } else if (!isDefault(option)) {

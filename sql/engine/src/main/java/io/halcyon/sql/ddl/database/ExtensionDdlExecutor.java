@@ -72,14 +72,12 @@ public record ExtensionDdlExecutor(CatalogEditor editor) {
     return "CREATE EXTENSION";
   }
 
-  /// A router of the previous release ignores the extension's settings.
   private void requireAuditing() {
     if (!PrivilegeChecker.of(editor.snapshot(), editor.session()).isSuperuser()) {
       throw new SqlError(
               SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to create extension \"pgaudit\"")
           .withHint("Must be superuser to create this extension.");
     }
-    editor.storage().requireFinalized("extension \"pgaudit\"");
   }
 
   private @Nullable SchemaDescriptor firstOnPath() {

@@ -17,20 +17,17 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.reference.ReferenceRecorder;
-import io.halcyon.sql.reference.TextPrinter;
 import io.halcyon.sql.reference.TextResolver;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 
 /// Deals with stored SQL that has names instead of ids, as release 0.4.0 stored it
 /// (docs/internals/stored-sql.md#earlier-releases). A text gets its ids before the first change
-/// that could give a name another meaning takes effect. Until the upgrade is finalized, every text
-/// that a statement writes gets names again. An instance serves one statement.
+/// that could give a name another meaning takes effect. An instance serves one statement.
 public final class NamedTexts {
   private final CatalogEditor editor;
   private final CatalogSnapshot before;
@@ -134,38 +131,5 @@ public final class NamedTexts {
         || was.schema() != is.schema()
         || !was.name().equals(is.name())
         || !was.numberedColumns().equals(is.numberedColumns());
-  }
-
-  /// Until the upgrade is finalized, replaces the ids in what the statement has written with names.
-  ///
-  /// @throws SqlError 55000 if a text needs ids, and the upgrade is not finalized
-  public void printUnlessFinalized() {
-    CatalogSnapshot after = editor.snapshot();
-    if (editor.storage().isFinalized()) {
-      return;
-    }
-    List<Descriptor> printed = new ArrayList<>();
-    for (Descriptor object : DescriptorDiff.written(DescriptorDiff.between(before, after))) {
-      if (!SchemaDescriptor.isTemporary(object)
-          && Lists.any(StoredTexts.of(object), StoredText::hasIds)) {
-        printed.add(TextPrinter.withNames(object, after));
-      }
-    }
-    if (printed.isEmpty()) {
-      return;
-    }
-    editor.transaction().edit().replace(printed, List.of());
-    editor.transaction().catalogChanged();
-    CatalogSnapshot named = ReferenceRecorder.complete(editor.snapshot());
-    DependencyValidator validator = new DependencyValidator(editor);
-    for (Descriptor object : printed) {
-      Descriptor withIds = Objects.requireNonNull(after.find(object.id()));
-      if (!TextResolver.calls(named.references().of(object))
-              .equals(TextResolver.calls(after.references().of(withIds)))
-          || (validator.bindError(object, named) != null
-              && validator.bindError(withIds, after) == null)) {
-        editor.storage().requireFinalized("keeping the meaning of \"%s\"".formatted(object.name()));
-      }
-    }
   }
 }

@@ -250,7 +250,7 @@ public final class CreateIndexExecutor {
   /// Returns the settings that a new index or partition key records for its expressions.
   public static @Nullable List<RecordedSetting> settingsFor(
       CatalogEditor editor, List<BoundExpression> expressions) {
-    return expressions.isEmpty() || !editor.storage().isFinalized()
+    return expressions.isEmpty()
         ? null
         : SettingAnalyzer.of(expressions, editor.snapshot()).valuesIn(editor.session());
   }

@@ -16,7 +16,6 @@ import io.halcyon.sql.catalog.Materialized;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.ddl.dependency.NamedTexts;
 import io.halcyon.sql.ddl.dependency.SessionLifetimes;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.ColumnRules;
@@ -96,14 +95,12 @@ public final class Materializer {
                 create.materializedView() ? view(create) : null);
     table = new UnloggedTables(editor).declared(table, create.persistence());
     CatalogSnapshot before = transaction.snapshot();
-    NamedTexts texts = new NamedTexts(editor);
     transaction.edit().put(table);
     DdlPrivilegeChecker.checkAndAssignOwners(session, create, before, transaction.edit());
     SessionLifetimes.validate(
         DescriptorDiff.between(before, transaction.snapshot()),
         ReferenceRecorder.complete(transaction.snapshot()));
     transaction.catalogChanged();
-    texts.printUnlessFinalized();
     session.services().audit().onCatalogChange(before, transaction.snapshot());
     if (!create.withData()) {
       return Outcome.of(tag);

@@ -28,7 +28,6 @@ import io.halcyon.sql.ddl.edit.RelationSchemas;
 import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Polymorphism;
-import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Scripts;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import io.halcyon.sql.reference.TextResolver;
@@ -62,10 +61,6 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
     new FunctionChecks(editor).check(created);
     if (old != null) {
       new FunctionChecks(editor).requireCompatibleSignature(old, created);
-    } else if (isBuiltIn(name) && !created.overloads()) {
-      editor.notice(
-          "until the upgrade is finalized, \"%s\" in a function's body means the built-in one: call this one as %s"
-              .formatted(name, QuotedName.joined(List.of(place.name(), name))));
     }
     editor.put(created);
     return create.procedure() ? "CREATE PROCEDURE" : "CREATE FUNCTION";

@@ -77,7 +77,7 @@ final class CatalogFence implements AutoCloseable {
   void raiseAndAwaitLeases(Duration age) {
     long ticks =
         HlcTimestamp.packMillis(FENCE_MILLIS + Math.min(2 * age.toMillis(), COMMIT_MAX.toMillis()));
-    DatabaseClasses classes = wanted.storableIn(storage);
+    DatabaseClasses classes = wanted;
     mutex.run(() -> raiseIfMissing(classes, ticks));
     long raised = expiry;
     leases.releaseForDdl(classes);

@@ -323,8 +323,7 @@ public final class CatalogLeases {
     return fences.stream()
         .filter(fence -> fence.until() >= snapshot.readTimestamp())
         .map(ExpiringEntry::classes)
-        .reduce(DatabaseClasses.NONE, DatabaseClasses::union)
-        .storableIn(storage);
+        .reduce(DatabaseClasses.NONE, DatabaseClasses::union);
   }
 
   /// Retires the leases of fenced classes, and returns whether there were any. More DDL is likely
@@ -426,7 +425,7 @@ public final class CatalogLeases {
   /// Releases the leases of some classes for DDL, immediately if they have no users.
   public void releaseForDdl(DatabaseClasses classes) {
     mutex.run(() -> {
-      var _ = yieldTo(classes.storableIn(storage));
+      var _ = yieldTo(classes);
       shrinkStoredLease();
     });
   }

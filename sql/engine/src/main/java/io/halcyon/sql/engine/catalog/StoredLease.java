@@ -53,7 +53,7 @@ final class StoredLease {
 
   /// Returns whether DDL on other classes than these may be waiting for the row.
   boolean exceeds(DatabaseClasses used) {
-    return !used.storableIn(storage).containsAll(classes);
+    return !used.containsAll(classes);
   }
 
   /// Commits the row with a later expiry, and returns that. A process that lacks CPU takes a longer
@@ -89,14 +89,13 @@ final class StoredLease {
       LeaseStore.removeLease(transaction, holder);
     } else {
       long until = unsettled.numbers().mapToLong(unsettledUntil::get).max().orElseThrow();
-      LeaseStore.putLease(transaction, holder, until, 0, unsettled.storableIn(storage));
+      LeaseStore.putLease(transaction, holder, until, 0, unsettled);
     }
     transaction.commit();
   }
 
   private void write(StorageTransaction transaction, DatabaseClasses used, boolean timed) {
-    DatabaseClasses written =
-        used.union(unsettledAt(transaction.readTimestamp())).storableIn(storage);
+    DatabaseClasses written = used.union(unsettledAt(transaction.readTimestamp()));
     LeaseStore.putLease(transaction, holder, expiry, timed ? longestMillis : 0, written);
     classes = classes.union(written);
     transaction.commit();

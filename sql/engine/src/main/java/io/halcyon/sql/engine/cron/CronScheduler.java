@@ -92,7 +92,7 @@ public final class CronScheduler implements AutoCloseable {
   }
 
   private synchronized void discover(CatalogSnapshot catalog) {
-    if (catalog.version() > installedVersion && storage.isFinalized()) {
+    if (catalog.version() > installedVersion) {
       installed =
           CronObjects.all(catalog.whole()).stream()
               .collect(Collectors.toUnmodifiableMap(each -> each.schema().id(), each -> each));

@@ -55,20 +55,13 @@ public final class JobControl {
     return runners;
   }
 
-  /// @throws SqlError 55000 until the upgrade is finalized
-  public void requireFinalized(String feature) {
-    storage.requireFinalized(feature);
-  }
-
   /// Stores a job in a transaction, and returns its id. After the commit, {@link
   /// JobRunners#start(int)} or any process's next search starts it.
   ///
   /// @param statement only shown
   /// @param task from {@link JobKind#task}
-  /// @throws SqlError 55000 until the upgrade is finalized
   public int submitIn(
       LockingAccess transaction, String statement, Job.Submitter submitter, JobTask task) {
-    storage.requireFinalized("a job of kind \"%s\"".formatted(task.kind()));
     Job job = Job.ofTask(JobStore.allocateId(transaction), statement, submitter, task);
     JobStore.putUnowned(transaction, job);
     return job.id();

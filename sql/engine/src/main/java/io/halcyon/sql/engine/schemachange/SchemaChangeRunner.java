@@ -169,8 +169,6 @@ public record SchemaChangeRunner(
                   case SEED ->
                       context.random() instanceof SessionRandom random && random.isSeeded();
                   case TRANSACTION_LOCKS -> session.holdsAdvisoryLocks();
-                  // A router of the previous release would not record the values.
-                  case SEQUENCE_VALUES -> !transaction.engineStorage().isFinalized();
                 });
   }
 

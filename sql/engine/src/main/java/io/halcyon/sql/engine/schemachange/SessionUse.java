@@ -30,9 +30,7 @@ record SessionUse(Set<Integer> functions, Set<Need> needs, boolean usesTables) {
     /// The generator of `random()`, which matters once it has a seed.
     SEED,
     /// Advisory locks of the transaction, which do not wait for the session's other locks.
-    TRANSACTION_LOCKS,
-    /// `currval` and `lastval` as `nextval` sets them. A job passes them on when it ends.
-    SEQUENCE_VALUES
+    TRANSACTION_LOCKS
   }
 
   /// The built-in functions that use a session, apart from those named `pg_*`.
@@ -73,7 +71,6 @@ record SessionUse(Set<Integer> functions, Set<Need> needs, boolean usesTables) {
   private static @Nullable Need needOf(Function function) {
     String name = function.name();
     return switch (name) {
-      case "nextval" -> Need.SEQUENCE_VALUES;
       case "random" -> Need.SEED;
       case "pg_advisory_xact_lock",
           "pg_advisory_xact_lock_shared",

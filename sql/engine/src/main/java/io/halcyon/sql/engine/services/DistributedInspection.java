@@ -99,7 +99,6 @@ record DistributedInspection(
 
   @Override
   public String origin(long sequence) {
-    storage.requireFinalized("scheduling");
     if (statement.view().snapshot().find((int) sequence) instanceof SequenceDescriptor found) {
       return StorageOrigin.of(storage, found);
     }

@@ -51,7 +51,7 @@ record DdlRunner(
   String run(Statement statement, EngineTransaction transaction, SessionContext context) {
     SchemaChangeRunner runner = new SchemaChangeRunner(backfills, transaction, statement);
     WriteAccess.require(transaction, statement);
-    CronExtension.scriptFor(statement, transaction.snapshot(), context, transaction.engineStorage())
+    CronExtension.scriptFor(statement, transaction.snapshot(), context)
         .forEach(part -> run(part, transaction, context));
     BooleanSupplier cancelled = current::isCancelled;
     // Otherwise the changes in other databases since the lease would count as the statement's.

@@ -80,7 +80,6 @@ record JobStatements(JobControl jobs, CurrentTransaction current) {
           start.tag() + " cannot run inside a transaction block or a function");
     }
     WriteAccess.require(transaction.mode(), start.tag());
-    jobs.requireFinalized(start.tag());
     Map<String, String> options = options(start);
     boolean detached = JobRequest.isOn(options, DETACHED);
     options.remove(DETACHED);

@@ -513,12 +513,11 @@ public final class EngineTransaction implements DdlTransaction {
   @Override
   public CatalogView view(SessionContext context) {
     // An idle session keeps its last view, which must not keep this transaction's writes.
-    Storage cluster = engineStorage();
     return new CatalogView(
         snapshot(),
         PrivilegeChecker.searchPath(snapshot(), context),
         SystemTables.byName(),
-        () -> cluster.isFinalized() && !isInImmutableFunction(context));
+        () -> !isInImmutableFunction(context));
   }
 
   /// An index of an earlier release may store such a function's results, so the collations that its

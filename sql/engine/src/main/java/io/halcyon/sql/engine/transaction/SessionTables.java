@@ -129,11 +129,6 @@ public final class SessionTables implements DdlTransaction.Storages {
   }
 
   @Override
-  public boolean isFinalized() {
-    return transaction.engineStorage().isFinalized();
-  }
-
-  @Override
   public boolean writesNothing() {
     return transaction.mode().readOnly() || transaction.statementStack().isImplicitQuery();
   }

@@ -380,7 +380,6 @@ public record BackfillPlan(TableLayout before, CatalogSnapshot catalog, @Nullabl
     if (copies()) {
       digest.update((byte) 1);
     }
-    // The upgrade may be finalized between two runs of the statement.
     after().indexes().stream()
         .flatMap(index -> Stream.ofNullable(index.settings()))
         .forEach(each -> digest.update(each.toString().getBytes(StandardCharsets.UTF_8)));

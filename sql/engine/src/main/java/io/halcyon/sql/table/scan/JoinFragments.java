@@ -190,16 +190,12 @@ record JoinFragments(
   }
 
   private boolean areEncodable(List<BoundExpression> expressions) {
-    return expressions.stream()
-        .allMatch(
-            each -> ExpressionCodec.writes(each, Integer.MAX_VALUE, transaction.isFinalized()));
+    return expressions.stream().allMatch(each -> ExpressionCodec.writes(each, Integer.MAX_VALUE));
   }
 
   private Fragment.@Nullable Groups groups(JoinAccess access) {
     Fragment.Groups groups =
-        access.groups() == null
-            ? null
-            : PushdownScan.groups(access.groups(), transaction.isFinalized(), context);
+        access.groups() == null ? null : PushdownScan.groups(access.groups(), context);
     UnaryOperator<BoundExpression> placed =
         each ->
             BoundTrees.remap(each, column -> Objects.requireNonNull(access.columns().get(column)));

@@ -83,8 +83,7 @@ final class OffsetSkipper {
           new TableAccess(
               scan.access().relation(), List.of(), scan.access().conditions(), rows, null);
       PushdownScan counting =
-          PushdownScan.of(
-              reader, scan.index().entries(), access, new PushdownSpec(null, null, true), context);
+          PushdownScan.of(reader, scan.index().entries(), access, PushdownSpec.NONE, context);
       return counting.residual().isEmpty()
           ? shards.firstPage(counting.fragment(), range, scan.path().reverse(), counter)
           : null;

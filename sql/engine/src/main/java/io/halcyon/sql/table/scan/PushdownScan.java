@@ -132,7 +132,7 @@ final class PushdownScan implements BatchSource {
       BoundExpression inlined = withConfigurations(withThresholds(zoned, context), context);
       // Shards evaluate nothing that can fail ahead of a guard that only the router can check.
       if (pushesPredicates
-          && ExpressionCodec.writes(inlined, columns, pushdown.finalized())
+          && ExpressionCodec.writes(inlined, columns)
           && (residual.isEmpty() || !Fallibility.dependsOnRow(folded))) {
         pushed.add(inlined);
         originals.add(folded);
@@ -148,10 +148,7 @@ final class PushdownScan implements BatchSource {
         }
       }
     }
-    Fragment.Groups groups =
-        states == null || !residual.isEmpty()
-            ? null
-            : groups(states, pushdown.finalized(), context);
+    Fragment.Groups groups = states == null || !residual.isEmpty() ? null : groups(states, context);
     Set<Integer> returned = new HashSet<>(access.columns());
     residual.forEach(condition -> BoundTrees.addColumns(condition, returned));
     Fragment fragment =
@@ -238,20 +235,19 @@ final class PushdownScan implements BatchSource {
             .allMatch(key ->
                 Partials.isModest(key)
                     && StateCodec.writes(key.type())
-                    && ExpressionCodec.writes(key, columns, pushdown.finalized()))
+                    && ExpressionCodec.writes(key, columns))
         ? folded
         : null;
   }
 
   /// Returns the partial aggregation for the shards; null if it cannot be pushed down.
-  static Fragment.@Nullable Groups groups(
-      GroupStates states, boolean finalized, EvaluationContext context) {
+  static Fragment.@Nullable Groups groups(GroupStates states, EvaluationContext context) {
     List<BoundExpression> keys = new ArrayList<>();
     for (BoundExpression key : states.keys()) {
       BoundExpression folded = withZone(Folding.fold(key, context), context);
       if (!Partials.isModest(folded)
           || !StateCodec.writes(key.type())
-          || !ExpressionCodec.writes(folded, Integer.MAX_VALUE, finalized)) {
+          || !ExpressionCodec.writes(folded, Integer.MAX_VALUE)) {
         return null;
       }
       keys.add(folded);
@@ -260,7 +256,7 @@ final class PushdownScan implements BatchSource {
     for (BoundExpression.Aggregate aggregate : states.aggregates()) {
       BoundExpression.Aggregate folded =
           (BoundExpression.Aggregate) withZone(Folding.fold(aggregate, context), context);
-      if (!Partials.exist(folded, finalized)) {
+      if (!Partials.exist(folded)) {
         return null;
       }
       aggregates.add(folded);

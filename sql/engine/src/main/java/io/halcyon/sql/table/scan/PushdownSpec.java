@@ -8,15 +8,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param groups receives partial aggregates; rows that shards have aggregated are not returned
 /// @param topN the top-N that selects the needed rows
-/// @param finalized whether the upgrade of the cluster is known to be finalized
-public record PushdownSpec(@Nullable GroupStates groups, @Nullable TopN topN, boolean finalized) {
+public record PushdownSpec(@Nullable GroupStates groups, @Nullable TopN topN) {
   public static final PushdownSpec NONE = new PushdownSpec(null, null);
-
-  public PushdownSpec(@Nullable GroupStates groups, @Nullable TopN topN) {
-    this(groups, topN, false);
-  }
-
-  PushdownSpec in(TransactionTables transaction) {
-    return new PushdownSpec(groups, topN, transaction.isFinalized());
-  }
 }

@@ -304,15 +304,11 @@ public final class TableReader implements Tables {
     long discarded = scan.path().demand().discarded();
     boolean looksUp = lock == null && readsFreely() && scan.needsWholeRanges();
     if (discarded > 0 && !byTerms && !scan.runsAtShards()) {
-      found.discardFirst(
-          discarded,
-          looksUp && transaction.isFinalized()
-              ? OffsetSkipper.leaderOf(reader, scan, context)
-              : null);
+      found.discardFirst(discarded, looksUp ? OffsetSkipper.leaderOf(reader, scan, context) : null);
     }
     PushdownSpec wanted = scan.isInAnyOrder() && !scan.defersLock() ? pushdown : PushdownSpec.NONE;
     if (scan.runsAtShards() && !(scan.defersLock() && access.rowsMax() < Long.MAX_VALUE)) {
-      found = found.withPushdown(wanted.in(transaction));
+      found = found.withPushdown(wanted);
       if (looksUp && isKnownToBeLong(scan, wanted)) {
         entries.expectLongRanges();
       }
@@ -322,9 +318,9 @@ public final class TableReader implements Tables {
     }
     ShardLookup lookup =
         looksUp && found.suitsLookups() ? LookupScan.lookupOf(reader, scan, search) : null;
-    return lookup == null || !transaction.isFinalized()
+    return lookup == null
         ? found
-        : new LookupScan(scan, lookup, wanted.in(transaction), entries, found, counter, context);
+        : new LookupScan(scan, lookup, wanted, entries, found, counter, context);
   }
 
   /// Opens a scan that locks the rows that it returns.

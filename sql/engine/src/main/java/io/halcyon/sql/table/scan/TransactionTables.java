@@ -36,11 +36,6 @@ public interface TransactionTables {
     return null;
   }
 
-  /// Returns whether shards may be sent what the previous release cannot read.
-  default boolean isFinalized() {
-    return false;
-  }
-
   /// Is called before a query locks rows, and may throw an `SqlError`.
   default void onLockingClause(LockStrength strength) {}
 

@@ -200,6 +200,7 @@ public final class UpdatePushdown {
         switch (part) {
           case BoundExpression.Constant constant -> ComputedPatch.isSmall(constant.value());
           case BoundExpression.Column column -> ValueCodec.writes(column.type());
+          case BoundExpression.TextConversion _ -> false;
           default -> BoundTrees.functions(part).stream().allMatch(UpdatePushdown::isBounded);
         };
     return small

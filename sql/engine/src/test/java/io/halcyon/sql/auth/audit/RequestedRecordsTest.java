@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.hlc.HlcTimestamp;
-import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.session.ReusableStatement;
 import io.halcyon.sql.session.SilentClient;
@@ -317,15 +316,5 @@ class RequestedRecordsTest {
     assertThat(new AuditedSession(storage, "app", Map.of()).run("table p")).isEmpty();
     new AuditedSession(storage).run("alter role app reset pgaudit.log");
     assertThat(new AuditedSession(storage, "app", Map.of()).run("table p")).containsExactly(READ_P);
-  }
-
-  @Test
-  void noSettingIsStoredUntilTheUpgradeIsFinalized() {
-    storage.level = Finalization.BEFORE;
-    for (String holder : List.of("role team", "role all", "database halcyon", "function a_of")) {
-      assertThat(admin.sqlState("alter %s set pgaudit.log = read".formatted(holder)))
-          .as(holder)
-          .isEqualTo("55000");
-    }
   }
 }

@@ -2,7 +2,6 @@ package io.halcyon.sql.catalog.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.store.LeaseStore.ExpiringEntry;
@@ -119,13 +118,6 @@ class DatabaseClassesTest {
                   ? DatabaseClasses.ofDatabase(DatabaseDescriptor.FIRST_ID)
                   : DatabaseClasses.ALL);
     }
-  }
-
-  @Test
-  void beforeTheUpgradeIsFinalizedAllClassesAreFenced() {
-    storage.level = Finalization.AFTER - 1;
-
-    assertThat(fencedBy(admin, "create table t (id int)")).isEqualTo(DatabaseClasses.ALL);
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.halcyon.sql.ddl.routine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.engine.EarlierForms;
 import io.halcyon.sql.engine.SessionRunner;
 import org.junit.jupiter.api.Test;
@@ -121,13 +120,12 @@ class StandardBodyTest {
   @Test
   void aBodyOfAnEarlierVersionIsBoundOnceItIsReplaced() {
     String create = "create or replace function f() returns int return (select n from t)";
-    sql.storage.level = Finalization.BEFORE;
     sql.run("create table t as select 1 as n; " + create);
+    EarlierForms.withNames(sql.storage);
     EarlierForms.withoutFields(sql.storage, "f", "bound");
     assertThat(sql.run("select f(), prosqlbody is null from pg_proc where proname = 'f'"))
         .containsExactly("1,t");
 
-    sql.storage.level = Finalization.AFTER;
     sql.run(create);
     assertThat(definition()).endsWith("RETURN (SELECT t.n FROM t)\n");
     assertThat(sql.sqlState("drop table t")).isEqualTo("2BP01");

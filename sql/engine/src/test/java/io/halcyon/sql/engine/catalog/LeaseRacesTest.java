@@ -28,8 +28,6 @@ class LeaseRacesTest {
       simulation = new LeaseSimulation(0, mutation);
       reader = new SimulatedRouter(simulation);
       changer = new SimulatedRouter(simulation);
-      reader.connection.finalized = true;
-      changer.connection.finalized = true;
       first = simulation.changes.databases.getFirst();
       second = simulation.changes.databases.getLast();
     }

@@ -27,7 +27,6 @@ final class LeaseSimulation {
   final SimulatedShard shard;
   final Host control = threads.new Host(0, 1, () -> 0);
   private final List<SimulatedRouter> routers = new ArrayList<>();
-  private boolean finalized;
   private boolean busy = true;
 
   LeaseSimulation(long seed, LeaseMutation mutation) {
@@ -52,12 +51,8 @@ final class LeaseSimulation {
   private void injectFaultsAndRecover() {
     shard.faultRate = pick(List.of(0.0, 0.02, 0.1, 0.2));
     shard.delayMaxMicros = pick(List.of(SimulatedShard.FAST_MICROS, 30_000, 200_000));
-    finalized = random.nextInt(4) > 0;
     while (routers.size() < ROUTERS) {
       routers.add(startRouter());
-    }
-    if (!finalized) {
-      var _ = control.start(this::upgrade);
     }
     int faultGapMillis = pick(List.of(6_000, 30_000));
     while (threads.now().compareTo(FAULTS) < 0) {
@@ -77,7 +72,6 @@ final class LeaseSimulation {
 
   private SimulatedRouter startRouter() {
     SimulatedRouter router = new SimulatedRouter(this);
-    router.connection.finalized = finalized;
     for (int database : changes.databases) {
       router.repeat(
           pick(List.of(100, 300, 3_000)),
@@ -98,21 +92,6 @@ final class LeaseSimulation {
           }
         });
     return router;
-  }
-
-  /// A router of the previous release runs for a while. The others learn of the finalization one
-  /// after the other.
-  private void upgrade() {
-    SimulatedRouter previous = new SimulatedRouter(this);
-    long holder = random.nextLong();
-    previous.repeat(2_000, () -> previous.leaseLikePreviousRelease(holder));
-    control.sleep(upTo(30_000));
-    previous.host.crash();
-    finalized = true;
-    for (int i = 0; i < ROUTERS; i++) {
-      routers.get(i).connection.finalized = true;
-      control.sleep(upTo(10_000));
-    }
   }
 
   private void injectFault() {

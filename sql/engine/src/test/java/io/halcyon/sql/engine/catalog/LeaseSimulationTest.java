@@ -80,7 +80,6 @@ class LeaseSimulationTest {
         simulation.control,
         () -> {
           for (SimulatedRouter router : routers) {
-            router.connection.finalized = true;
             databases.forEach(database ->
                 router.repeat(
                     50,

@@ -1,14 +1,10 @@
 package io.halcyon.sql.engine.catalog;
 
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.SystemClock;
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.store.CatalogEdit;
-import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.DatabaseClasses;
-import io.halcyon.sql.catalog.store.LeaseStore;
 import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.catalog.LeaseHistory.Use;
 import io.halcyon.sql.engine.catalog.SimulatedThreads.Host;
@@ -149,26 +145,6 @@ final class SimulatedRouter {
 
   private void rely(String kind, CatalogLease lease, int database, long at) {
     simulation.history.onUse(new Use(kind, database, lease.version(), at));
-  }
-
-  /// Takes a lease as release 0.4.0 does, in one serializable transaction, and reads under it.
-  void leaseLikePreviousRelease(long holder) {
-    record Taken(long version, long until) {}
-    Taken lease =
-        connection.storage.transact(transaction -> {
-          long version = CatalogStore.version(transaction);
-          long readAt = transaction.readTimestamp();
-          if (Lists.any(LeaseStore.fences(transaction), fence -> fence.until() >= readAt)) {
-            return new Taken(version, 0);
-          }
-          long until = readAt + HlcTimestamp.packMillis(LEASE.toMillis());
-          LeaseStore.putLease(transaction, holder, until, 0, DatabaseClasses.ALL);
-          return new Taken(version, until);
-        });
-    for (long at = shard.timestamp(); at <= lease.until(); at = shard.timestamp()) {
-      simulation.history.onUse(new Use("previous", simulation.anyDatabase(), lease.version(), at));
-      sleepUpTo(300);
-    }
   }
 
   /// Commits DDL in a database.

@@ -1,7 +1,5 @@
 package io.halcyon.sql.engine.catalog;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.TxnConflict;
@@ -42,9 +40,6 @@ final class SimulatedStorage {
   private final LeaseMutation mutation;
   final Storage storage = proxy(Storage.class, this::onStorageCall);
 
-  /// Whether the router has learned that the upgrade is finalized.
-  boolean finalized;
-
   /// By index, how long the next commit that writes there takes to leave the router.
   final Map<CatalogIndex, Duration> stallNext = new EnumMap<>(CatalogIndex.class);
 
@@ -78,7 +73,7 @@ final class SimulatedStorage {
     return switch (method.getName()) {
       case "begin" -> begin((TransactionMode) arguments[0], 0);
       case "beginAt" -> begin(TransactionMode.READ_ONLY_SNAPSHOT, (Long) arguments[0]);
-      case "clusterVersion" -> finalized ? Finalization.AFTER : Finalization.AFTER - 1;
+      case "clusterVersion" -> Finalization.AFTER;
       default -> InvocationHandler.invokeDefault(proxy, method, arguments);
     };
   }
@@ -143,9 +138,6 @@ final class SimulatedStorage {
     private byte[] mutated(byte[] key, byte[] value) {
       boolean lease = isIn(CatalogIndex.LEASES, key);
       boolean fence = isIn(CatalogIndex.FENCES, key);
-      if (!finalized && (lease || fence)) {
-        assertThat(value.length).as("the previous release's format").isIn(8, 16);
-      }
       if (mutation == LeaseMutation.UNTIMED_LEASE && lease && value.length > Long.BYTES) {
         return ByteBuffer.wrap(value).putLong(Long.BYTES, 0).array();
       } else if (mutation == LeaseMutation.FENCE_TOO_SMALL && fence && value.length > Long.BYTES) {

@@ -240,12 +240,4 @@ class CronExtensionTest {
         .containsExactly("NULL,NULL");
     assertThat(ann.sqlState("create extension pg_cron")).isEqualTo("42501");
   }
-
-  @Test
-  void itNeedsAFinalizedUpgrade() {
-    SessionRunner old = new SessionRunner();
-    old.storage.level--;
-
-    assertThat(old.sqlState("create extension pg_cron")).isEqualTo("55000");
-  }
 }

@@ -4,7 +4,6 @@ import static io.halcyon.sql.engine.index.IndexedShop.INDEXED;
 import static io.halcyon.sql.engine.index.IndexedShop.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.engine.SessionRunner;
 import io.halcyon.sql.engine.index.IndexedShop.Reads;
 import java.util.stream.Collectors;
@@ -201,16 +200,12 @@ class KeyedReadsTest {
   }
 
   @Test
-  void castsFromTextRunAtTheShardsOnceTheUpgradeIsFinalized() {
+  void castsFromTextRunAtTheShards() {
     String query =
         "select count(*), sum(substr(title, 7)::numeric) from docs where substr(title, 7)::int > 1100";
-    int finalized = bytesFromShards(query);
-    INDEXED.storage.level = Finalization.BEFORE;
-    try {
-      assertThat(bytesFromShards(query)).isGreaterThan(10 * finalized);
-    } finally {
-      INDEXED.storage.level = Finalization.AFTER;
-    }
+    assertThat(10 * bytesFromShards(query))
+        .isPositive()
+        .isLessThan(bytesFromShards("select title from docs"));
     assertThat(
             INDEXED.sqlState(
                 "select count(*) from docs where replace(substr(title, 7), '4499', 'x')::int > 0"))

@@ -2,7 +2,6 @@ package io.halcyon.sql.engine.index;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.SessionRunner;
 import java.util.Arrays;
@@ -39,7 +38,6 @@ class LookupPushdownTest {
   void reset() {
     sql.storage.evaluates = true;
     sql.storage.contended = _ -> false;
-    sql.storage.level = Finalization.AFTER;
   }
 
   private static List<String> rows(SessionRunner session, String query) {
@@ -113,7 +111,7 @@ class LookupPushdownTest {
   }
 
   @Test
-  void aWriterMarksNoWholeIndexAndNorDoesAnUnfinalizedCluster() {
+  void aWriterMarksNoWholeIndex() {
     List<String> queries =
         List.of(
             "select sum(n) from t where tags @> '{0,2}'",
@@ -124,8 +122,6 @@ class LookupPushdownTest {
     sql.run("update t set n = n + 1 where id = 4998; set transaction read only");
     queries.forEach(each -> assertThat(compare(sql, each).lookups).isZero());
     sql.run("rollback");
-    sql.storage.level = Finalization.BEFORE;
-    queries.forEach(each -> assertThat(compare(sql, each).lookups).isZero());
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.halcyon.sql.engine.limits;
 import static io.halcyon.sql.engine.limits.LimitedTenant.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.engine.SessionRunner;
 import java.util.List;
 import java.util.Map;
@@ -75,15 +74,6 @@ class LimitProtectionTest {
     refused(admin, "0A000", "ALTER ROLE ann IN DATABASE shop SET halcyon.max_objects = 1");
     refused(admin, "0A000", "ALTER ROLE ALL SET halcyon.max_objects = 1");
     assertThat(tenant.limits()).isEmpty();
-  }
-
-  @Test
-  void limitsWaitForTheUpgradeButTempFileLimitStaysAccepted() {
-    tenant.storage.level = Finalization.BEFORE;
-    refused(admin, "55000", "ALTER DATABASE shop SET halcyon.max_objects = 1");
-    refused(admin, "55000", "ALTER ROLE ann SET halcyon.weight = 1");
-    refused(admin, "55000", "ALTER ROLE ann SET pgaudit.log = 'all'");
-    ann.run("ALTER ROLE ann SET temp_file_limit = '1GB'");
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.halcyon.sql.engine.query;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.SessionRunner;
 import io.halcyon.sql.error.SqlError;
@@ -269,9 +268,6 @@ class PushdownTest {
       List<String> expected = sql.run(query);
       sql.storage.evaluates = true;
       assertThat(bytesFromShards(sql, query, expected) < 3_000).as(query).isEqualTo(pushed);
-      sql.storage.level = Finalization.BEFORE;
-      assertThat(bytesFromShards(sql, query, expected)).as(query).isGreaterThan(3_000);
-      sql.storage.level = Finalization.AFTER;
     }
   }
 

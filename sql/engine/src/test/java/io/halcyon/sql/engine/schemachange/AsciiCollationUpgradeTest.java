@@ -2,7 +2,7 @@ package io.halcyon.sql.engine.schemachange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.version.Finalization;
+import io.halcyon.sql.engine.EarlierForms;
 import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.SessionRunner;
 import org.junit.jupiter.api.BeforeEach;
@@ -15,8 +15,7 @@ class AsciiCollationUpgradeTest {
   private final SessionRunner session = new SessionRunner(storage);
 
   @BeforeEach
-  void createAndFinalize() {
-    storage.level = Finalization.BEFORE;
+  void createInEarlierForms() {
     session.run(
         """
         create extension amcheck;
@@ -29,10 +28,9 @@ class AsciiCollationUpgradeTest {
         create index by_function on t (quoted(d), bound(d));
         create index by_part on t (id) where d collate "C" ~ '\\w';
         create view v as select lower(d collate "C") from t;
-        insert into t values (1, 'É', 'É');
         """);
-    assertThat(session.run("select lower('É' collate \"C\")")).containsExactly("é");
-    storage.level = Finalization.AFTER;
+    EarlierForms.withoutAsciiMarks(storage);
+    session.run("insert into t values (1, 'É', 'É')");
   }
 
   @Test

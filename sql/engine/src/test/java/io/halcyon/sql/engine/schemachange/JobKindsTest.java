@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.testing.Eventually;
-import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.ast.MaintenanceStatement.StartJob;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.store.Job;
@@ -312,16 +311,6 @@ class JobKindsTest {
     assertThat(reader.sqlState("backup to files")).isEqualTo("25006");
     assertThat(sql().sqlState("backup to files with (keep = 1, keep = 2)")).isEqualTo("42601");
     assertThat(requests).isEmpty();
-  }
-
-  @Test
-  void nothingNewIsStoredBeforeFinalization() {
-    storage.level = Finalization.BEFORE;
-    assertThat(sql().sqlState("backup to files")).isEqualTo("55000");
-    assertThat(sql().sqlState("grant usage on destination files to public")).isEqualTo("55000");
-    assertThat(sql().sqlState("create role ann in role pg_start_backup")).isEqualTo("55000");
-    assertThatThrownBy(() -> submit(Lifetime.FINITE)).hasMessageContaining("finalized");
-    assertThat(sql().run("show jobs")).isEmpty();
   }
 
   @Test

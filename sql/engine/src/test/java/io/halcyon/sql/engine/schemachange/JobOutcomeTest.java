@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
-import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.catalog.store.JobStore;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.engine.InMemoryStorage;
@@ -102,17 +101,5 @@ class JobOutcomeTest {
 
     assertThat(sql.run("select resumed from halcyon_jobs")).containsExactly("1");
     assertThat(sql.run("select currval('once'), lastval()")).containsExactly("1,1");
-  }
-
-  /// A router of the previous release could take the job over, and would not record the values.
-  @Test
-  void untilAnUpgradeIsFinalizedValuesAreDrawnInTheSession() {
-    sql.storage.level = Finalization.BEFORE;
-    createTable(MANY);
-
-    sql.run("alter table t add s serial");
-
-    assertThat(sql.run("select lastval()")).containsExactly(Integer.toString(MANY));
-    assertThat(sql.run("show jobs")).isEmpty();
   }
 }

@@ -2,12 +2,9 @@ package io.halcyon.sql.engine.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.version.Finalization;
-import io.halcyon.sql.catalog.DescriptorCodec;
-import io.halcyon.sql.catalog.store.CatalogStore;
+import io.halcyon.sql.engine.EarlierForms;
 import io.halcyon.sql.engine.SessionRunner;
 import io.halcyon.sql.session.ReusableStatement;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -199,14 +196,10 @@ class RecordedSettingsTest {
   }
 
   @Test
-  void anIndexFromBeforeFinalizationKeepsTheDefaults() {
-    sql.storage.level = Finalization.BEFORE;
-    sql.run("set timezone = 'Asia/Tokyo'; create unique index by_key on t (day_of(at))");
-    assertThat(
-            sql.storage.readSnapshot(CatalogStore::load).all().stream()
-                .map(each -> new String(DescriptorCodec.format(each), StandardCharsets.UTF_8)))
-        .noneMatch(stored -> stored.contains("timezone"));
-    sql.storage.level = Finalization.AFTER;
+  void anIndexWithoutRecordedSettingsKeepsTheDefaults() {
+    sql.run("set timezone = 'Etc/UTC'; create unique index by_key on t (day_of(at))");
+    EarlierForms.withoutIndexSettings(sql.storage);
+    sql.run("set timezone = 'Asia/Tokyo'");
 
     assertThat(sql.run(BY_DAY)).containsExactly("1");
     assertThat(sql.sqlState("insert into t values (2, '2030-01-01 01:00Z')")).isEqualTo("23505");

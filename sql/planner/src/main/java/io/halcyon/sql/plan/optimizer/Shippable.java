@@ -65,8 +65,7 @@ final class Shippable {
         && group.keys().stream()
             .allMatch(key -> Partials.isModest(key) && StateCodec.writes(key.type()))
         && group.aggregates().stream()
-            .allMatch(
-                each -> Partials.exist((BoundExpression.Aggregate) folded(withZone(each)), true));
+            .allMatch(each -> Partials.exist((BoundExpression.Aggregate) folded(withZone(each))));
   }
 
   private static BoundExpression withZone(BoundExpression expression) {
@@ -75,7 +74,7 @@ final class Shippable {
 
   /// During an upgrade execution may refuse more, and then falls back to the router.
   private static boolean isEncodable(BoundExpression expression) {
-    return ExpressionCodec.writes(expression, Integer.MAX_VALUE, true);
+    return ExpressionCodec.writes(expression, Integer.MAX_VALUE);
   }
 
   private static BoundExpression folded(BoundExpression expression) {
