@@ -63,8 +63,8 @@ final class IndexFindings {
         Finding.Severity.WARNING,
         where(row),
         "invalid index, which an earlier release has computed: " + row.get("reason"),
-        ("a job rebuilds it; if SHOW JOBS shows that it has failed, correct the duplicates and run %s; "
-                + "if its expression fails on a row, drop the index, correct the row and create it again")
+        ("a job rebuilds it; if SHOW JOBS shows that it has failed, delete the duplicates and run %s; "
+                + "or drop the index, correct the rows and create it again")
             .formatted(row.get("statement")));
   }
 

@@ -76,7 +76,7 @@ public final class TableRestore {
             each instanceof TableDescriptor table
                 && !InvalidIndexes.rebuildable(table, saved.snapshot().whole()).isEmpty())) {
       notes.add(
-          "indexes with an expression or a predicate are rebuilt in the background, and halcyon doctor lists them until then");
+          "indexes with an expression or a predicate are rebuilt in the background, and halcyon doctor lists them until then; a unique one takes no new keys meanwhile");
     }
     if (scope.tables().isEmpty()) {
       notes.addAll(ReplicationNotes.ofDatabases(objects));

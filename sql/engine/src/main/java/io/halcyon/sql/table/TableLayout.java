@@ -121,7 +121,18 @@ public final class TableLayout {
         agreements.put(number, context::agreesWith);
       }
     });
+    if (key != null && isOfEarlierRelease(key, bound.partitionKey())) {
+      agreements.put(IndexedTable.PARTITION_KEY, _ -> false);
+    }
     return new IndexedTable(table, bound.indexes(), bound.partitionKey(), agreements);
+  }
+
+  /// Returns whether rows may have been routed by other results of a key's expressions than this
+  /// release computes. Every later key with an expression has recorded settings.
+  private static boolean isOfEarlierRelease(PartitionKey key, List<BoundExpression> parts) {
+    return key.settings() == null
+        && !key.texts().isEmpty()
+        && Lists.any(parts, part -> !(part instanceof BoundExpression.Column));
   }
 
   /// Returns the context in which a statement computes the keys of an index.

@@ -22,6 +22,7 @@ import io.halcyon.sql.type.Collation;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /// Turns a stored catalog into the forms that earlier releases wrote.
 public final class EarlierForms {
@@ -35,12 +36,14 @@ public final class EarlierForms {
             (object.name().equals(name) ? json.without(List.of(fields)) : json).toString());
   }
 
-  /// Removes the settings that indexes have recorded.
-  public static void withoutIndexSettings(InMemoryStorage storage) {
+  /// Removes the settings that indexes and partition keys have recorded.
+  public static void withoutRecordedSettings(InMemoryStorage storage) {
     changeJson(
         storage,
         (_, json) -> {
-          json.path("indexes").forEach(index -> ((ObjectNode) index).remove("settings"));
+          Stream.concat(json.path("indexes").valueStream(), Stream.of(json.path("partitionKey")))
+              .filter(ObjectNode.class::isInstance)
+              .forEach(key -> ((ObjectNode) key).remove("settings"));
           return json.toString();
         });
   }

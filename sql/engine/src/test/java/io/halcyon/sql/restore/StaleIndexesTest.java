@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// An earlier release has computed index entries with 7777 where this one computes with 1000.
 class StaleIndexesTest {
   private static final String INVALID =
-      "select indexrelid::regclass::text from pg_index where not indisvalid order by 1";
+      "select indexrelname from halcyon_index_advice where kind = 'invalid' order by 1";
   private static final String FIND =
       "select id from t where n % 1000 = 1 and n in (1, 1001) order by id";
 
@@ -90,6 +90,7 @@ class StaleIndexesTest {
 
   private static void requireRebuilt(SessionRunner sql) {
     assertThat(sql.run(INVALID)).isEmpty();
+    assertThat(sql.run("select indexrelid from pg_index where not indisvalid")).isEmpty();
     assertThat(sql.run("explain " + FIND).toString()).contains("Index").doesNotContain("pkey");
     assertThat(sql.run(FIND)).containsExactly("1", "2");
     sql.run(
@@ -114,12 +115,91 @@ class StaleIndexesTest {
     SessionRunner sql = migrated();
     assertThat(sql.run(INVALID)).containsExactly("i", "sound");
     assertThat(sql.run(FIND)).containsExactly("1", "2");
-    sql.run("insert into t values (4, 2001); delete from t where id = 4");
+    sql.run("delete from t where id = 3");
     rebuild();
 
     requireRebuilt(sql);
     assertThat(migrated().run(INVALID)).isEmpty();
     assertThat(submit()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          create unique index i on t ((n % 7777)) where id > 0                      | 23505
+          alter table t add constraint i exclude ((n % 7777) with =) where (id > 0) | 23P01
+          """)
+  void aConstraintTakesNoNewKeyUntilItIsRebuilt(String index, String violation) {
+    createEarlier(
+        "create table t (id int primary key, n int, note text)",
+        "insert into t values (1, 1001), (2, 7779), (3, 3)",
+        index);
+    SessionRunner sql = migrated();
+    String duplicate = "insert into t values (4, 1)";
+    String free = "insert into t values (4, 2)";
+
+    assertThat(
+            List.of(
+                duplicate,
+                free,
+                duplicate + " on conflict do nothing",
+                "update t set n = 1 where id = 3",
+                "merge into t using (values (4)) s (id) on t.id = s.id when not matched then insert values (4, 1)"))
+        .allSatisfy(write -> assertThat(sql.sqlState(write)).as(write).isEqualTo("55000"));
+    sql.run("update t set note = 'same key'; insert into t values (-1, 1)");
+    sql.run("delete from t where id = 3");
+    rebuild();
+
+    assertThat(sql.sqlState(duplicate)).isEqualTo(violation);
+    sql.run(free);
+    assertThat(sql.run("select id from t order by id")).containsExactly("-1", "1", "2", "4");
+  }
+
+  @Test
+  void anIndexThatIsNoConstraintHoldsUpNoWriteAndStaysInDumps() {
+    createEarlierTable("create index i on t ((n % 7777))");
+    SessionRunner sql = migrated();
+
+    sql.run("insert into t values (4, 2001); update t set n = 7 where id = 4");
+
+    assertThat(
+            sql.run(
+                """
+                select indexrelid::regclass::text from pg_index
+                where indrelid = 't'::regclass and indisvalid and indisready order by 1
+                """))
+        .containsExactly("i", "plain", "sound", "t_pkey");
+    rebuild();
+    requireRebuilt(sql);
+  }
+
+  @Test
+  void noPartitionIsPrunedByAKeyThatAnEarlierReleaseHasComputed() {
+    new SessionRunner(storage)
+        .run(
+            """
+            create table t (id int, n int) partition by list ((n % 7777));
+            create table one partition of t for values in (1);
+            create table rest partition of t default;
+            insert into t values (1, 1), (2, 1001);
+            """);
+    EarlierForms.withoutRecordedSettings(storage);
+    EarlierForms.computedWith(storage, "7777", "1000");
+    SessionRunner sql = migrated();
+    assertThat(sql.run(FIND)).containsExactly("1", "2");
+
+    sql.run("update t set n = n");
+    sql.run(
+        """
+        alter table t detach partition one; alter table t detach partition rest; drop table t;
+        create table t (id int, n int) partition by list ((n % 1000));
+        alter table t attach partition one for values in (1);
+        alter table t attach partition rest default;
+        """);
+    assertThat(sql.run(FIND)).containsExactly("1", "2");
+    assertThat(sql.run("explain " + FIND).toString()).contains("(partitions: one)");
   }
 
   @Test
@@ -133,7 +213,6 @@ class StaleIndexesTest {
 
     for (SessionRunner sql : List.of(migrated(), migrated())) {
       sql.run(past);
-      assertThat(sql.run(INVALID)).isEmpty();
       assertThat(sql.run(FIND)).containsExactly("1", "2");
     }
   }
@@ -184,7 +263,7 @@ class StaleIndexesTest {
     SessionRunner sql = migrated();
     rebuild();
 
-    sql.run("update t set n = 5 where id = 2");
+    sql.run("delete from t where id = 2");
     sql.run(reindex);
 
     assertThat(sql.run(INVALID)).isEmpty();
@@ -201,7 +280,7 @@ class StaleIndexesTest {
         "create table rest partition of high for values with (modulus 1, remainder 0)",
         "insert into t values (1, 1), (2, 1001); create index on t ((n % 7777))");
     SessionRunner sql = migrated();
-    assertThat(sql.run(INVALID)).hasSize(4);
+    assertThat(sql.run(INVALID)).hasSize(2);
     assertThat(sql.run(FIND)).containsExactly("1", "2");
 
     if (byStatement) {

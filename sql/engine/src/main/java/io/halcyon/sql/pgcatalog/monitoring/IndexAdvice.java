@@ -82,7 +82,7 @@ record IndexAdvice(CatalogSnapshot catalog, StatisticsReport report, SystemRows 
                   .set(
                       "reason",
                       index.unique() || index.excludes()
-                          ? "queries do not use it, and it may admit conflicting rows"
+                          ? "queries do not use it, and writes of new keys are refused"
                           : "queries do not use it")
                   .set("statement", "REINDEX INDEX " + qualified(table, index.name()));
         }

@@ -76,7 +76,8 @@ final class PgConstraints {
             .set("indisunique", index.unique())
             .set("indnullsnotdistinct", index.nullsNotDistinct())
             .set("indisprimary", index.primary())
-            .set("indisvalid", index.isPublic())
+            // pg_dump would omit an index that only waits for its rebuild.
+            .set("indisvalid", index.isPublic() || !table.partitioned())
             .set("indkey", vector(Types.INT2, columns))
             .set("indoption", vector(Types.INT2, options))
             .set("indcollation", vector(Types.OID, collations))

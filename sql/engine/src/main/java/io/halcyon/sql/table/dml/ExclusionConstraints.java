@@ -104,7 +104,8 @@ public final class ExclusionConstraints {
     tableModifier.currentStatement().unchecked.clear();
   }
 
-  private List<byte[]> newKeys(
+  /// Returns the keys in an index that rows did not have before.
+  List<byte[]> newKeys(
       TableDescriptor table, IndexDescriptor index, @Nullable Batch before, Batch rows) {
     List<byte @Nullable []> old =
         before == null ? null : tableModifier.keys(table, index.number(), before);

@@ -215,6 +215,7 @@ public final class RowWriter {
   public void insertWithoutTriggers(TableDescriptor table, Batch rows) {
     if (rows.size() > 0) {
       tableModifier.tables().router().requireAccepted(table, rows, tableModifier.context());
+      InvalidConstraints.requireNoNewKey(tableModifier, table, null, rows);
       tableModifier.beforeWrite(table, null);
       tableModifier
           .prefetches()
@@ -234,6 +235,7 @@ public final class RowWriter {
     if (before.size() > 0) {
       tableModifier.requireReplicaIdentity(table, false);
       tableModifier.tables().router().requireAccepted(table, after, tableModifier.context());
+      InvalidConstraints.requireNoNewKey(tableModifier, table, before, after);
       tableModifier.beforeWrite(table, before);
       tableModifier.writer(table).update(before, after, () -> onChecked(table, before, after));
       tableModifier.changes().onRows(tableModifier.layout(table.id()), before, after);

@@ -198,7 +198,7 @@ class RecordedSettingsTest {
   @Test
   void anIndexWithoutRecordedSettingsKeepsTheDefaults() {
     sql.run("set timezone = 'Etc/UTC'; create unique index by_key on t (day_of(at))");
-    EarlierForms.withoutIndexSettings(sql.storage);
+    EarlierForms.withoutRecordedSettings(sql.storage);
     sql.run("set timezone = 'Asia/Tokyo'");
 
     assertThat(sql.run(BY_DAY)).containsExactly("1");
