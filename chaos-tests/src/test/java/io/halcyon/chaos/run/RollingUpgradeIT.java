@@ -69,7 +69,7 @@ class RollingUpgradeIT {
   private static final int OPERATIONS_PER_STEP = 500;
 
   private final long seed = Seeds.configured().one(1);
-  private final ServerLaunch previous = PreviousRelease.launch();
+  private final ServerLaunch previous = EarlierRelease.PREVIOUS.launch();
   private final ServerLaunch current = ThisBuild.launch();
   private final Progress progress = new Progress();
 
@@ -200,7 +200,7 @@ class RollingUpgradeIT {
 
     private void roll(ServerId server, ServerLaunch release, FaultLog faults)
         throws InterruptedException {
-      String name = release.equals(previous) ? PreviousRelease.NAME : "this build";
+      String name = release.equals(previous) ? EarlierRelease.PREVIOUS.name() : "this build";
       long step = faults.begin("restart " + server + " with " + name);
       restart(cluster, server, release);
       cluster.awaitReady(PATIENCE);
@@ -226,7 +226,8 @@ class RollingUpgradeIT {
       for (ServerLaunch command : List.of(previous, current)) {
         for (String router : cluster.routerAddresses()) {
           assertThatThrownBy(() -> command.run(router, "admin", "upgrade", "finalize"))
-              .hasMessageContainingAll("cannot be finalized: " + oldServer, PreviousRelease.NAME);
+              .hasMessageContainingAll(
+                  "cannot be finalized: " + oldServer, EarlierRelease.PREVIOUS.name());
         }
       }
       assertThat(admin.state().getLevel()).isEqualTo(Finalization.BEFORE);
