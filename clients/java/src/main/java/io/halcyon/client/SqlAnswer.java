@@ -11,7 +11,7 @@ import io.halcyon.proto.v1.SqlResponse;
 import org.jspecify.annotations.Nullable;
 
 /// The responses to one request of a SQL session. Only the session's thread may use it, but any
-/// thread may call {@link #cancel}.
+/// thread may call {@link #cancel} and {@link #markUnread}.
 final class SqlAnswer {
 
   private final SqlSession session;
@@ -30,9 +30,12 @@ final class SqlAnswer {
   /// The value of [SqlSession#commits] when the request was sent.
   private final long commitsBefore;
 
-  private boolean functionWrites;
+  private boolean onlyRowsLost;
   private boolean abandoned;
   private boolean over;
+
+  /// The thread that last used the application's result; null if the application has none.
+  private volatile @Nullable Thread reader;
 
   SqlAnswer(
       SqlSession session,
@@ -61,6 +64,9 @@ final class SqlAnswer {
   /// @throws HalcyonException if the session broke or the deadline expired; with `Ambiguous` if the
   ///   request may have written
   @Nullable SqlResponse next() {
+    if (reader != null) {
+      handToApplication();
+    }
     while (!over) {
       SqlResponse response = take();
       switch (response.getKindCase()) {
@@ -71,7 +77,6 @@ final class SqlAnswer {
           // After the deadline, do not permit the write: the request has been canceled.
           if (!timedOut) {
             mayChange = true;
-            functionWrites = true;
             send(SqlRequest.newBuilder().setMayWrite(response.getMayWrite()));
           }
         }
@@ -83,6 +88,7 @@ final class SqlAnswer {
         case END -> {
           over = true;
           SqlEnd end = response.getEnd();
+          onlyRowsLost = end.getOnlyRowsLost();
           session.ended(end);
           if (end.hasError()) {
             throw explained(new SqlException(end.getError()));
@@ -186,7 +192,7 @@ final class SqlAnswer {
 
   private void broken() {
     over = true;
-    session.close();
+    session.abort();
   }
 
   private HalcyonException failure(Failure why) {
@@ -210,15 +216,38 @@ final class SqlAnswer {
         SqlRequest.newBuilder().setId(id).setCancel(SqlCancel.newBuilder().setOf(id)).build());
   }
 
-  /// Ends a request whose result the application no longer reads. A query is canceled. Anything
-  /// else runs to its end, because canceling it would lose its effects in silence.
+  void handToApplication() {
+    reader = Thread.currentThread();
+  }
+
+  /// Returns whether the calling thread has left a result unread that closing the session could
+  /// keep from committing.
+  boolean isLeftUnreadHere() {
+    return Thread.currentThread().equals(reader)
+        && (mayChange || session.transaction() == SqlSession.Transaction.NONE);
+  }
+
+  /// Tells the router that the remaining rows are of no use. Only it knows whether the request has
+  /// other effects, and so must run to its end.
+  void markUnread() {
+    stream.offer(
+        SqlRequest.newBuilder().setId(id).setCancel(SqlCancel.newBuilder().setUnread(id)).build());
+  }
+
+  /// Waits for the end of a request whose result the application no longer reads.
   ///
-  /// @throws SqlException if the latter fails
+  /// @throws SqlException if it fails, and more than its rows may be lost
   void close() {
-    if (!over && (functionWrites || !SqlText.hasOnlyQueries(sql))) {
+    if (over) {
+      return;
+    }
+    markUnread();
+    try {
       new SqlResult(this).finish();
-    } else {
-      abandon();
+    } catch (SqlException e) {
+      if (!onlyRowsLost) {
+        throw e;
+      }
     }
   }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// The retry loop of one pooled SQL call. It runs on the caller's thread, or on a new one that
 /// starts when the call's turn in the pool has come.
 ///
-/// Used once. Any thread may call [#cancel].
+/// Used once. Any thread may call [#cancel] and [#withdraw].
 final class SqlCall<T> {
   private static final Failure CANCELED = new Failure.Unavailable("the call was canceled");
 
@@ -186,12 +186,19 @@ final class SqlCall<T> {
 
   /// Ends the call's wait, or closes its session, whose statement the router then cancels.
   void cancel() {
+    withdraw();
+    synchronized (this) {
+      if (running != null) {
+        running.abort();
+      }
+    }
+  }
+
+  /// Ends the call's wait and its retries, but not work that has begun.
+  void withdraw() {
     forbidRetries();
     synchronized (this) {
       canceled = true;
-      if (running != null) {
-        running.close();
-      }
     }
     SqlPool.Waiter queued = waiter;
     if (queued != null) {

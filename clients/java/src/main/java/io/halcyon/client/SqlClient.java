@@ -257,8 +257,7 @@ public final class SqlClient {
   /// `SqlException` propagate. If the body throws any other exception, the client rolls back and
   /// rethrows it.
   ///
-  /// Closing a query's result before its end cancels it, which fails the transaction (57014). A
-  /// body that ends the transaction itself is not retried. The session cannot be used after the
+  /// A body that ends the transaction itself is not retried. The session cannot be used after the
   /// body.
   ///
   /// @return the body's result in the attempt that committed

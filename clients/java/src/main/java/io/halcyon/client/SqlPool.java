@@ -443,7 +443,7 @@ final class SqlPool {
       if (reset) {
         keep(taken).forEach(SqlSession::close);
       } else {
-        taken.close();
+        taken.abort();
         freeSlot();
       }
     }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// Every method may throw {@link SqlException} if the statement fails, and {@link HalcyonException}
-/// if the session breaks. Only the session's thread may use a result. Closing it early cancels a
-/// query, and waits for any other statement.
+/// if the session breaks. Only the session's thread may use a result. Closing it early loses
+/// nothing but its rows.
 public final class SqlResult implements Iterable<SqlRow>, AutoCloseable {
   private final SqlAnswer answer;
   private @Nullable List<SqlColumn> columns;
@@ -159,10 +159,15 @@ public final class SqlResult implements Iterable<SqlRow>, AutoCloseable {
     }
   }
 
-  /// Cancels the queries that are still running, if any. If the string has other statements, such
-  /// as an `INSERT`, waits for all of them instead.
+  /// See [SqlAnswer#markUnread].
+  void markUnread() {
+    answer.markUnread();
+  }
+
+  /// Discards the unread rows. A query that has no other effect ends early. Whatever may write or
+  /// lock runs to its end, including a query that calls a user-defined function.
   ///
-  /// @throws SqlException if one of those fails
+  /// @throws SqlException if a statement fails, unless nothing but its rows is lost
   @Override
   public void close() {
     answer.close();

@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import io.halcyon.core.failure.SqlState;
 import org.jspecify.annotations.Nullable;
 
 /// A SQL session on one router. It runs one statement at a time, and the caller controls
@@ -196,16 +197,22 @@ public final class SqlSession implements AutoCloseable {
   ///   [SqlEnum]), or a collection or Java array of these for an array. Cast an array of objects to
   ///   `Object` if it is the only parameter; Java otherwise passes its elements as the parameters
   /// @throws IllegalArgumentException if a parameter has any other type
+  /// @throws SqlException 25P02 for the `COMMIT` of a failed transaction, which is rolled back
   public SqlResult execute(String sql, @Nullable Object... parameters) {
-    return run(sql, false, deadline, parameters);
+    return streamed(run(sql, false, deadline, parameters));
   }
 
   /// Like {@link #execute}, but returns all values in PostgreSQL's text format.
   public SqlResult executeAsText(String sql, @Nullable Object... parameters) {
-    return run(sql, true, deadline, parameters);
+    return streamed(run(sql, true, deadline, parameters));
   }
 
-  private SqlResult run(
+  private static SqlResult streamed(SqlAnswer answer) {
+    answer.handToApplication();
+    return new SqlResult(answer);
+  }
+
+  private SqlAnswer run(
       String sql, boolean asText, SqlDeadline within, @Nullable Object[] parameters) {
     SqlRequest.Builder request = request(sql);
     SqlExecute.Builder execute = request.getExecuteBuilder().setAsText(asText);
@@ -213,15 +220,31 @@ public final class SqlSession implements AutoCloseable {
       execute.addParameters(SqlParameters.of(parameter));
     }
     closeAnswer();
+    refuseFailedCommit(sql, within);
     boolean mayChange = mayChange(sql);
     // Only the router knows whether a function in the query writes.
     execute.setAskBeforeWriting(!mayChange && transaction == Transaction.NONE);
-    return new SqlResult(ask(request, mayChange, within));
+    return ask(request, mayChange, within);
+  }
+
+  /// The router would answer the `COMMIT` of a failed transaction with a rollback and no error.
+  private void refuseFailedCommit(String sql, SqlDeadline within) {
+    SqlErrorDetail cause = failure;
+    String rollback = cause == null ? null : SqlText.rollbackInsteadOfCommit(sql);
+    if (cause != null && rollback != null) {
+      control(rollback, within);
+      SqlException undone =
+          SqlException.of(
+              SqlState.IN_FAILED_SQL_TRANSACTION,
+              "the transaction was rolled back, because a statement had failed");
+      undone.initCause(new SqlException(cause));
+      throw undone;
+    }
   }
 
   /// Runs a query, and returns all its rows.
   public List<SqlRow> query(String sql, @Nullable Object... parameters) {
-    try (SqlResult result = run(sql, false, deadline.started(), parameters)) {
+    try (SqlResult result = new SqlResult(run(sql, false, deadline.started(), parameters))) {
       List<SqlRow> rows = result.toList();
       result.finish();
       return rows;
@@ -238,7 +261,7 @@ public final class SqlSession implements AutoCloseable {
   ///
   /// @return the row count of the first statement
   public long update(String sql, @Nullable Object... parameters) {
-    try (SqlResult result = run(sql, false, deadline.started(), parameters)) {
+    try (SqlResult result = new SqlResult(run(sql, false, deadline.started(), parameters))) {
       long count = result.rowCount();
       result.finish();
       return count;
@@ -294,7 +317,7 @@ public final class SqlSession implements AutoCloseable {
       }
     } catch (SqlException | HalcyonException e) {
       cause.addSuppressed(e);
-      close(); // the router then rolls back
+      abort(); // the router then rolls back
     }
   }
 
@@ -406,9 +429,22 @@ public final class SqlSession implements AutoCloseable {
     return returned || stream.hasEnded();
   }
 
-  /// Closes the session. The router cancels the running statement and rolls back uncommitted work.
+  /// Closes the session, and the router rolls back uncommitted work. A result that this thread has
+  /// left open is first [closed][SqlResult#close]. A statement of another thread is canceled.
   @Override
   public void close() {
+    try {
+      SqlAnswer answer = current;
+      if (answer != null && answer.isLeftUnreadHere()) {
+        answer.close();
+      }
+    } finally {
+      abort();
+    }
+  }
+
+  /// Closes the session without waiting. The router cancels the running statement.
+  void abort() {
     if (!returned) {
       stream.close();
     }
@@ -517,7 +553,7 @@ public final class SqlSession implements AutoCloseable {
     routerSupportsBegin |= end.getSupportsBegin();
     if (beginPending) {
       // The request failed before its BEGIN, so no failed transaction stops later statements.
-      close();
+      abort();
     }
     transaction =
         switch (end.getTransaction()) {

@@ -33,6 +33,7 @@ final class SqlSubscription<T> implements Flow.Subscription {
   private volatile boolean canceled;
   private volatile @Nullable IllegalArgumentException misuse;
   private volatile @Nullable SqlCall<?> call;
+  private volatile @Nullable SqlResult reading;
 
   SqlSubscription(
       Session session, Flow.Subscriber<? super T> subscriber, Function<SqlRow, T> mapper) {
@@ -60,7 +61,11 @@ final class SqlSubscription<T> implements Flow.Subscription {
   /// @return the number of rows
   long deliver(SqlResult result) {
     long rows = 0;
+    reading = result;
     try (result) {
+      if (stopped) {
+        throw new CancellationException();
+      }
       for (SqlRow row = result.next(); row != null; row = result.next()) {
         T item = mapper.apply(row);
         awaitDemand();
@@ -70,6 +75,8 @@ final class SqlSubscription<T> implements Flow.Subscription {
         subscriber.onNext(item);
       }
       result.finish();
+    } finally {
+      reading = null;
     }
     return rows;
   }
@@ -134,11 +141,16 @@ final class SqlSubscription<T> implements Flow.Subscription {
     stop();
   }
 
+  /// Closes the result as [SqlResult#close] does, on the call's thread.
   private void stop() {
     stopped = true;
     SqlCall<?> running = call;
     if (running != null) {
-      running.cancel();
+      running.withdraw();
+    }
+    SqlResult result = reading;
+    if (result != null) {
+      result.markUnread();
     }
     addDemand(0); // wakes the call's thread
   }

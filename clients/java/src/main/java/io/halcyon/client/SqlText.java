@@ -1,20 +1,15 @@
 package io.halcyon.client;
 
-import java.util.Arrays;
 import java.util.Locale;
 import java.util.Set;
-import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Classifies a SQL string by its first keywords, without parsing it.
 final class SqlText {
   private static final Set<String> CONTINUE_A_TRANSACTION =
       Set.of("COMMIT", "END", "ROLLBACK", "ABORT", "SAVEPOINT", "RELEASE");
+  private static final Set<String> COMMITS = Set.of("COMMIT", "END");
   private static final Set<String> SCOPES = Set.of("LOCAL", "SESSION");
-
-  private static final Set<String> BEGIN_A_QUERY =
-      Set.of("SELECT", "WITH", "VALUES", "TABLE", "SHOW", "FETCH", "EXPLAIN", "");
-  private static final Pattern WRITES =
-      Pattern.compile("(?i)\\b(INSERT|UPDATE|DELETE|MERGE|INTO|CREATE|EXECUTE|PG_NOTIFY)\\b");
 
   private final String sql;
   private int at;
@@ -44,12 +39,18 @@ final class SqlText {
     return text.contains("COMMIT") || text.contains("END");
   }
 
-  /// Returns whether the text has only queries. Words in literals and comments may make it seem not
-  /// to, and the functions that a query calls may write.
-  static boolean hasOnlyQueries(String sql) {
-    return !WRITES.matcher(sql).find()
-        && Arrays.stream(sql.split(";", -1))
-            .allMatch(statement -> BEGIN_A_QUERY.contains(new SqlText(statement).nextWord()));
+  /// Returns what the text's first statement does in a failed transaction, if it is a `COMMIT`;
+  /// otherwise null.
+  static @Nullable String rollbackInsteadOfCommit(String sql) {
+    SqlText text = new SqlText(sql);
+    if (!COMMITS.contains(text.nextWord())) {
+      return null;
+    }
+    StringBuilder rollback = new StringBuilder("ROLLBACK");
+    for (String word = text.nextWord(); !word.isEmpty(); word = text.nextWord()) {
+      rollback.append(' ').append(word);
+    }
+    return rollback.toString();
   }
 
   /// Returns whether the text is a `CALL` or `DO`, which can commit and then continue.

@@ -167,7 +167,7 @@ class AsyncSqlIT {
 
   @Test
   void aCanceledStreamFreesItsSessionAndSignalsNothing() {
-    for (String text : List.of("SELECT n, silent", "SELECT silent")) {
+    for (String text : List.of("SELECT n, slow", "SELECT slow")) {
       Reader reader = read(text);
       Eventually.holds("it runs", () -> router.received.contains(text));
       reader.subscription.join().cancel();
@@ -175,7 +175,8 @@ class AsyncSqlIT {
       assertThat(reader.end).isNotDone();
       assertThat(reader.rows).isEmpty();
     }
-    Eventually.holds("their sessions end", () -> router.sessions.get() == 1);
+    // Closing the session would cancel a write too.
+    assertThat(router.received).containsOnlyOnce("OPEN").filteredOn("CANCEL"::equals).isNotEmpty();
   }
 
   @Test

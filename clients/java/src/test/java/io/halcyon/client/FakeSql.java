@@ -69,6 +69,7 @@ final class FakeSql extends SqlGrpc.SqlImplBase {
         if (request.hasCancel()) {
           if (running.getExecute().getSql().contains("slow")) {
             end("57014");
+            running = SqlRequest.getDefaultInstance();
           }
           return;
         }

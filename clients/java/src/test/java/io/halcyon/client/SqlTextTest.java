@@ -3,6 +3,8 @@ package io.halcyon.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SqlTextTest {
@@ -24,6 +26,17 @@ class SqlTextTest {
       })
   void textsThatContinueATransactionAreRecognized(String sql) {
     assertThat(SqlText.needsOpenTransaction(sql)).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "commit, ROLLBACK",
+    "/* now */ end work; SELECT 1, ROLLBACK WORK",
+    "COMMIT AND CHAIN, ROLLBACK AND CHAIN",
+    "ROLLBACK TO a; COMMIT,"
+  })
+  void aFailedCommitHasItsRollback(String sql, @Nullable String rollback) {
+    assertThat(SqlText.rollbackInsteadOfCommit(sql)).isEqualTo(rollback);
   }
 
   @ParameterizedTest

@@ -68,7 +68,8 @@ final class CallExecution {
             () -> {
               throw new InvariantViolation("a unary call has no further request");
             },
-            session::context);
+            session::context,
+            new UnreadResults(_ -> {}));
     this.results = newResults();
   }
 

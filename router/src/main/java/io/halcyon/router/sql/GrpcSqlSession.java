@@ -63,6 +63,7 @@ public final class GrpcSqlSession implements OpenSession.Control {
   private final LargeRequests large;
   private final Set<Long> cancelled = ConcurrentHashMap.newKeySet();
   private final StreamNotifications notifications;
+  private final UnreadResults unread = new UnreadResults(this::cancel);
   private final Object lock = new Object();
 
   @GuardedBy("lock")
@@ -113,7 +114,12 @@ public final class GrpcSqlSession implements OpenSession.Control {
   /// Queues a client request, or applies a cancel request at once.
   public void onRequest(SqlRequest request) {
     if (request.getKindCase() == SqlRequest.KindCase.CANCEL) {
-      cancel(request);
+      SqlCancel cancel = request.getCancel();
+      if (cancel.getUnread() == 0) {
+        cancel(cancel.getOf());
+      } else {
+        unread.markUnread(cancel.getUnread());
+      }
       sink.requestNext();
     } else {
       if (request.hasExecute() || request.hasDescribe()) {
@@ -123,8 +129,7 @@ public final class GrpcSqlSession implements OpenSession.Control {
     }
   }
 
-  private void cancel(SqlRequest request) {
-    long id = request.getCancel().getOf();
+  private void cancel(long id) {
     synchronized (lock) {
       if (running != null && current == id) {
         cancel();
@@ -244,7 +249,7 @@ public final class GrpcSqlSession implements OpenSession.Control {
         notifications.enable(session);
       }
       MessageClient client =
-          new MessageClient(sink::send, this::nextWithinStatement, session::context);
+          new MessageClient(sink::send, this::nextWithinStatement, session::context, unread);
       client.respondTo(first);
       session.settings().reportChanges(client);
       send(first.getId(), SqlEnd.newBuilder().setSupportsBegin(true).build());
@@ -350,7 +355,7 @@ public final class GrpcSqlSession implements OpenSession.Control {
     try {
       SqlError error = executor.errorOf(() -> run(request, sql, executor, openSession, client));
       if (error != null) {
-        end.setError(Errors.detail(error, sql));
+        end.setError(Errors.detail(error, sql)).setOnlyRowsLost(unread.isCancellable(id));
       }
     } finally {
       synchronized (lock) {

@@ -28,6 +28,7 @@ final class MessageClient implements Client {
   private final Consumer<SqlResponse> sink;
   private final Supplier<SqlRequest> requests;
   private final Supplier<SessionContext> context;
+  private final UnreadResults unread;
   private long id;
   private boolean asText;
   private boolean confirmBeforeWriting;
@@ -35,7 +36,11 @@ final class MessageClient implements Client {
 
   /// @param requests blocks until the client's next request arrives
   MessageClient(
-      Consumer<SqlResponse> sink, Supplier<SqlRequest> requests, Supplier<SessionContext> context) {
+      Consumer<SqlResponse> sink,
+      Supplier<SqlRequest> requests,
+      Supplier<SessionContext> context,
+      UnreadResults unread) {
+    this.unread = unread;
     this.sink = sink;
     this.requests = requests;
     this.context = context;
@@ -60,6 +65,16 @@ final class MessageClient implements Client {
     if (answer.getId() != id || !answer.hasMayWrite()) {
       throw new OutOfOrder("request %d waits to be told that it may write".formatted(id));
     }
+  }
+
+  @Override
+  public void cancellable(boolean cancellable) {
+    unread.markCancellable(id, cancellable);
+  }
+
+  @Override
+  public boolean wantsRows() {
+    return !unread.isUnread(id);
   }
 
   void send(SqlResponse.Builder response) {

@@ -120,6 +120,11 @@ final class ReplayClient implements Client {
   }
 
   @Override
+  public boolean wantsRows() {
+    return client == null || produced < sent || client.wantsRows();
+  }
+
+  @Override
   public void columns(List<OutputColumn> columns) {
     checksum().addColumns(columns);
     receiver().columns(columns);

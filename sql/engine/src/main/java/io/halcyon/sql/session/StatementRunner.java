@@ -16,6 +16,7 @@ import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.value.Batch;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /// Runs one attempt of a statement to completion, from the beginning of its implicit transaction to
@@ -46,8 +47,15 @@ record StatementRunner(
       if (!prepared.onlyReads()) {
         client.mayWrite();
       }
+      client.cancellable(false);
       try (Rows rows = executor.open(invocation)) {
-        long count = prepared.returnsRows() ? read(rows, prepared, buffer) : 0;
+        // Opening may have bound the statement again. A later statement may rely on its errors.
+        boolean optional = last && prepared.hasNoEffects();
+        client.cancellable(optional && autocommit);
+        long count =
+            prepared.returnsRows()
+                ? read(rows, prepared, buffer, () -> !optional || client.wantsRows())
+                : 0;
         if (last) {
           transaction.commitImplicit();
           Batch committed = rows.afterCommit();
@@ -65,8 +73,9 @@ record StatementRunner(
     }
   }
 
-  /// Reads all rows into the buffer, and returns their number.
-  private long read(Rows rows, Prepared prepared, RetryableResultBuffer buffer) {
+  /// Reads rows into the buffer for as long as they are wanted, and returns their number.
+  private long read(
+      Rows rows, Prepared prepared, RetryableResultBuffer buffer, BooleanSupplier wanted) {
     buffer.overflowTo(() -> {
       if (prepared.mayConflict()) {
         return engine.resultMemory();
@@ -82,6 +91,10 @@ record StatementRunner(
     while (batch != null) {
       buffer.add(batch);
       count += batch.size();
+      if (!wanted.getAsBoolean()) {
+        inputs.preventReplay("it has closed a result early");
+        break;
+      }
       batch = rows.next();
     }
     return count;

@@ -29,6 +29,9 @@ public interface Prepared {
   /// returns its first row.
   boolean onlyReads();
 
+  /// Returns whether it is a query whose only effect is its result, as it was last executed.
+  boolean hasNoEffects();
+
   /// Returns whether it may write or lock rows, and can therefore conflict with other transactions.
   boolean mayConflict();
 

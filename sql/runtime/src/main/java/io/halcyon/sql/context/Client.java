@@ -12,6 +12,15 @@ public interface Client {
   /// A statement is about to run that may write, if only through a function.
   default void mayWrite() {}
 
+  /// Tells whether the running statement is a query without effects that is alone in its
+  /// transaction, so that nothing but its rows is lost if it is cancelled.
+  default void cancellable(boolean cancellable) {}
+
+  /// Returns false if nobody will read further rows. A query without effects then ends early.
+  default boolean wantsRows() {
+    return true;
+  }
+
   /// Rows of these columns follow.
   void columns(List<OutputColumn> columns);
 

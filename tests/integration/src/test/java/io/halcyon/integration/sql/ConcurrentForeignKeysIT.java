@@ -88,7 +88,9 @@ class ConcurrentForeignKeysIT {
     try {
       session.update(statement);
     } catch (SqlException e) {
-      assertThat(e.sqlState()).isIn("23503", "40001", "55P03");
+      // The commit of a transaction that has failed names the first error as its cause.
+      SqlException first = e.getCause() instanceof SqlException cause ? cause : e;
+      assertThat(first.sqlState()).isIn("23503", "40001", "55P03");
     }
   }
 }

@@ -210,7 +210,9 @@ class ExclusionsIT {
       session.update(statement);
       return true;
     } catch (SqlException e) {
-      assertThat(e.sqlState()).isIn("23P01", "40001", "55P03");
+      // The commit of a transaction that has failed names the first error as its cause.
+      SqlException first = e.getCause() instanceof SqlException cause ? cause : e;
+      assertThat(first.sqlState()).isIn("23P01", "40001", "55P03");
       return false;
     }
   }

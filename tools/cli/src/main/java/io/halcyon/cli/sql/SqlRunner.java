@@ -7,6 +7,8 @@ import io.halcyon.client.SqlRow;
 import io.halcyon.client.SqlSession;
 import java.io.IOException;
 import java.util.Set;
+import io.halcyon.client.SqlException;
+import io.halcyon.core.failure.SqlState;
 import org.jspecify.annotations.Nullable;
 
 /// Runs statements on a session and prints what they return. Failures are thrown. Owned by one
@@ -141,6 +143,14 @@ final class SqlRunner {
           tell(result.tag());
         }
       } while (result.nextStatement());
+    } catch (SqlException e) {
+      // As in psql, the COMMIT of a failed transaction is no further error.
+      if (!e.sqlState().equals(SqlState.IN_FAILED_SQL_TRANSACTION)
+          || !(e.getCause() instanceof SqlException)) {
+        throw e;
+      }
+      progress.hide();
+      tell("ROLLBACK");
     }
   }
 

@@ -142,6 +142,11 @@ final class CachedStatement implements Prepared {
   }
 
   @Override
+  public boolean hasNoEffects() {
+    return isPureQuery() || QueryEffects.hasNone(latest);
+  }
+
+  @Override
   public boolean isBatchable() {
     return BatchedInserts.insertOf(latest) != null || BatchedUpdates.changeOf(latest) != null;
   }

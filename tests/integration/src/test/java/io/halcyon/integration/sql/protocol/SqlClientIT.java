@@ -123,6 +123,51 @@ class SqlClientIT {
   }
 
   @Test
+  void aQueryWithEffectsCompletesAlthoughItsResultIsNotRead() {
+    sql.update(
+        """
+        CREATE TABLE paid (n int PRIMARY KEY); CREATE SEQUENCE receipts;
+        CREATE FUNCTION pay(n int) RETURNS int LANGUAGE plpgsql
+          AS $$ BEGIN PERFORM pg_sleep(0.05); INSERT INTO paid VALUES (n); RETURN n; END $$;
+        CREATE VIEW paying AS SELECT pay(3)
+        """);
+    try (SqlSession session = sql.open()) {
+      session.execute("SELECT pay($1)", 1).close();
+      var _ = session.execute("SELECT pay(2)");
+      session.execute("TABLE paying").close();
+      session.execute("SELECT nextval('receipts') FROM generate_series(1, 20000)").close();
+      assertThat(session.query("SELECT currval('receipts')").getFirst().getLong(0))
+          .isEqualTo(20_000);
+      failsWith("23505", session.execute("SELECT pay(1)")::close);
+      failsWith("42883", session.execute("SELECT pya(1)")::close);
+      session.update("BEGIN; INSERT INTO paid VALUES (4)");
+      session.execute("SELECT pay($1)", 5).close();
+      session.update("COMMIT");
+      var _ = session.execute("SELECT pay(6)");
+    }
+    assertThat(sql.query("SELECT n FROM paid ORDER BY n"))
+        .extracting(row -> row.getInt(0))
+        .containsExactly(1, 2, 3, 4, 5, 6);
+  }
+
+  @Test
+  void aCommitThatRollsBackThrows() {
+    sql.update("CREATE TABLE undone (id int)");
+    try (SqlSession session = sql.open()) {
+      for (String commit : List.of("COMMIT", "end; INSERT INTO undone VALUES (2)")) {
+        session.update("BEGIN; INSERT INTO undone VALUES (1)");
+        failsWith("22012", () -> session.query("SELECT 1 / 0"));
+        assertThatThrownBy(() -> session.update(commit))
+            .hasMessageContaining("25P02")
+            .cause()
+            .hasMessageContaining("22012");
+        assertThat(session.transaction()).isEqualTo(Transaction.NONE);
+      }
+    }
+    assertThat(sql.query("TABLE undone")).isEmpty();
+  }
+
+  @Test
   void aSessionThatOutlivesItsTransactReachesNoOtherCaller() {
     SqlSession escaped = sql.transact(session -> session);
     sql.transact(session -> {
@@ -272,16 +317,17 @@ class SqlClientIT {
   }
 
   @Test
-  void aTransactionThatWasRolledBackDoesNotReturn() {
-    assertThatThrownBy(() ->
-            sql.transact(session -> {
-              try (SqlResult result =
-                  session.execute("SELECT repeat('x', 1000) FROM generate_series(1, 100000000)")) {
-                return result.next() != null;
-              }
-            }))
-        .isInstanceOf(SqlException.class)
-        .hasMessageContaining("57014");
+  void aQueryThatIsClosedEarlyLeavesItsTransactionIntact() {
+    sql.update("CREATE TABLE intact (id int)");
+    var _ =
+        sql.transact(session -> {
+          session.update("INSERT INTO intact VALUES (1)");
+          try (SqlResult result =
+              session.execute("SELECT repeat('x', 1000) FROM generate_series(1, 100000000)")) {
+            return result.next() != null;
+          }
+        });
+    assertThat(sql.query("TABLE intact")).hasSize(1);
   }
 
   @Test

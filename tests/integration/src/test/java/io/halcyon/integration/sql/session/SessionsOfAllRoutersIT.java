@@ -321,6 +321,7 @@ class SessionsOfAllRoutersIT {
             .copyOut("copy (select generate_series(1, 2000000000)) to stdout");
     try (SqlSession overGrpc = cluster.client().sql().open()) {
       String pid = overGrpc.query("select pg_backend_pid()::text").getFirst().getString(0);
+      var _ = overGrpc.update("begin");
       var _ = overGrpc.execute("select repeat('x', 1000) from generate_series(1, 2000000000)");
       for (String each : List.of(pid, Integer.toString(pid(deaf)))) {
         assertThat(rows(operator, "select pg_terminate_backend(" + each + ", 100000)"))
