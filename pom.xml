@@ -83,6 +83,7 @@
     <liquibase.version>5.0.5</liquibase.version>
     <debezium.version>3.8.0.Final</debezium.version>
     <flowable.version>8.0.0</flowable.version>
+    <spring.version>7.1.1</spring.version>
     <awssdk.version>2.61.10</awssdk.version>
     <tink.version>1.24.0</tink.version>
     <kafka.version>4.4.0</kafka.version>
@@ -150,6 +151,13 @@
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-bom</artifactId>
         <version>${protobuf.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework</groupId>
+        <artifactId>spring-framework-bom</artifactId>
+        <version>${spring.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -12,8 +12,8 @@ export const pool = new pg.Pool({
 });
 pool.on("error", (error) => console.log(`lost an idle connection: ${error.message}`));
 
-// The mistake: an error does not mean that the payment has failed. After a timeout, a lost
-// connection or SQLSTATE 40003 it may have committed, and the retry then pays again.
+// The mistake: an error does not mean that the payment has failed. After a timeout or a lost
+// connection (SQLSTATE class 08) it may have committed, and the retry then pays again.
 export function payNaively({ payer, payee, cents }) {
   return retry(
     `UPDATE accounts SET cents = cents + CASE id WHEN $1 THEN -$3::int ELSE $3::int END

@@ -23,6 +23,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import java.util.Objects;
 import org.slf4j.LoggerFactory;
 
 /// Serves one connection from startup to close. Owned by its thread, except for {@link
@@ -455,6 +456,10 @@ final class PostgresConnection implements OpenSession.Control {
           // The last error that the client gets must be the reason for the termination.
           return true;
         }
+        if (e.sqlState().equals(SqlState.STATEMENT_COMPLETION_UNKNOWN) && !e.isRaised()) {
+          reportUnknownOutcome(e);
+          return false;
+        }
         reportError(message, e, sql);
       } catch (RuntimeException | StackOverflowError | LinkageError | InvariantViolation e) {
         if (e instanceof ClientGone gone) {
@@ -492,6 +497,22 @@ final class PostgresConnection implements OpenSession.Control {
         // Flush now, because a Flush that the client sent to receive the error is skipped too.
         client.flush();
       }
+    }
+
+    /// Frameworks retry all of class 40. PostgreSQL leaves an outcome unknown only by losing the
+    /// connection, so that is what programs are written for.
+    private void reportUnknownOutcome(SqlError error) {
+      session.onStatementFailed();
+      session.statistics().errorSent();
+      client.error(
+          "FATAL",
+          new SqlError(SqlState.TRANSACTION_RESOLUTION_UNKNOWN, error.message())
+              .withDetail(error.detail())
+              .withHint(
+                  Objects.requireNonNullElse(
+                      error.hint(), "Check whether it has taken effect before you repeat it.")),
+          "");
+      client.flush();
     }
 
     private void query(String sql) {

@@ -45,7 +45,7 @@ final class SqlService extends SqlGrpc.SqlImplBase {
         observer.onNext(response);
         observer.onCompleted();
       }
-      case SqlCall.Outcome.Failed(var error) -> observer.onError(SqlStatuses.exception(error));
+      case SqlCall.Outcome.Failed(var error, var partial) -> observer.onError(SqlStatuses.exception(error, partial));
     }
   }
 

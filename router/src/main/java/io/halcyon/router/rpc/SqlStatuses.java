@@ -8,6 +8,9 @@ import io.halcyon.core.failure.SqlState;
 import io.halcyon.proto.v1.SqlErrorDetail;
 
 /// Converts the SQL error of a unary call to a gRPC status with trailers. Stateless.
+///
+/// Proxies such as Istio retry `UNAVAILABLE` and `CANCELLED` by default. A call gets neither if it
+/// may have committed, or if somebody has stopped it.
 final class SqlStatuses {
   private static final Metadata.Key<String> SQLSTATE =
       Metadata.Key.of("halcyon-sqlstate", Metadata.ASCII_STRING_MARSHALLER);
@@ -18,13 +21,15 @@ final class SqlStatuses {
 
   private SqlStatuses() {}
 
-  static StatusRuntimeException exception(SqlErrorDetail error) {
+  /// @param partial whether a part of the statement may have committed
+  static StatusRuntimeException exception(SqlErrorDetail error, boolean partial) {
     Metadata trailers = new Metadata();
     trailers.put(SQLSTATE, error.getCode());
     trailers.put(DETAIL, error);
     String place = error.getStatement() == 0 ? "" : "statement " + error.getStatement() + ": ";
     String description = error.getCode() + ": " + place + error.getMessage();
-    return code(error.getCode())
+    boolean interrupted = error.getCode().startsWith("57");
+    return (partial && interrupted ? Status.Code.UNKNOWN : code(error.getCode()))
         .toStatus()
         .withDescription(description)
         .asRuntimeException(trailers);
@@ -35,8 +40,8 @@ final class SqlStatuses {
       case SqlState.UNIQUE_VIOLATION -> Status.Code.ALREADY_EXISTS;
       case SqlState.INSUFFICIENT_PRIVILEGE -> Status.Code.PERMISSION_DENIED;
       case SqlState.STATEMENT_COMPLETION_UNKNOWN -> Status.Code.UNKNOWN;
-      case SqlState.LOCK_NOT_AVAILABLE -> Status.Code.ABORTED;
-      case SqlState.QUERY_CANCELED -> Status.Code.CANCELLED;
+      case SqlState.LOCK_NOT_AVAILABLE, SqlState.ADMIN_SHUTDOWN -> Status.Code.ABORTED;
+      case SqlState.QUERY_CANCELED -> Status.Code.DEADLINE_EXCEEDED;
       case SqlState.PROTOCOL_VIOLATION -> Status.Code.INVALID_ARGUMENT;
       default ->
           switch (sqlState.substring(0, 2)) {

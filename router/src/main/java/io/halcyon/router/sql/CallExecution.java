@@ -47,6 +47,7 @@ final class CallExecution {
   // Whether responses belong to the call's own BEGIN and COMMIT.
   private boolean controlling;
   private boolean queryWrites;
+  private boolean commitsInSteps;
 
   CallExecution(
       SqlExecuteRequest request,
@@ -196,6 +197,7 @@ final class CallExecution {
       return false;
     }
     setOptions(kind == StatementKind.QUERY);
+    commitsInSteps = kind == StatementKind.ROUTINE || kind == StatementKind.OTHER;
     try {
       execute(execute);
       return true;
@@ -308,6 +310,11 @@ final class CallExecution {
     } finally {
       controlling = false;
     }
+  }
+
+  /// Returns whether the call has run a statement that can fail after it has committed a part.
+  boolean mayHaveCommittedInSteps() {
+    return commitsInSteps;
   }
 
   /// Describes an error that {@link #run} has thrown.

@@ -33,7 +33,12 @@ public final class SqlCall implements OpenSession.Control {
   public sealed interface Outcome {
     record Succeeded(SqlExecuteResponse response) implements Outcome {}
 
-    record Failed(SqlErrorDetail error) implements Outcome {}
+    /// @param partial whether a part of the statement may have committed, whatever the error
+    record Failed(SqlErrorDetail error, boolean partial) implements Outcome {
+      Failed(SqlErrorDetail error) {
+        this(error, false);
+      }
+    }
   }
 
   private final SqlExecuteRequest request;
@@ -160,10 +165,12 @@ public final class SqlCall implements OpenSession.Control {
     if (error == null) {
       return Objects.requireNonNull(outcome);
     }
-    if (terminated && error.sqlState().equals(SqlState.QUERY_CANCELED)) {
-      return failed(new SqlError(SqlState.ADMIN_SHUTDOWN, "the call's session was terminated"));
-    }
-    return new Outcome.Failed(execution.detail(error));
+    SqlErrorDetail detail =
+        terminated && error.sqlState().equals(SqlState.QUERY_CANCELED)
+            ? Errors.brief(
+                new SqlError(SqlState.ADMIN_SHUTDOWN, "the call's session was terminated"), "")
+            : execution.detail(error);
+    return new Outcome.Failed(detail, execution.mayHaveCommittedInSteps());
   }
 
   private Outcome respond(CallExecution execution, CallSession pooled, OpenSession open) {

@@ -138,7 +138,7 @@ public final class SqlSessions {
             calls.remove(call);
             room.close();
           }
-          if (outcome instanceof SqlCall.Outcome.Failed(var error)) {
+          if (outcome instanceof SqlCall.Outcome.Failed(var error, _)) {
             errors.accept(error.getCode());
           }
           done.accept(outcome);

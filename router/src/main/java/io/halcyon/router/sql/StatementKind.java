@@ -19,6 +19,8 @@ enum StatementKind {
   WRITE_WITH_ROWS,
   /// It may write, and has no effect outside its transaction.
   WRITE,
+  /// A `CALL` or `DO`. Outside a transaction block it may commit and go on.
+  ROUTINE,
   /// It changes only the state of the session or the transaction.
   SESSION,
   /// DDL and maintenance, which may run as a job or in several transactions.
@@ -42,11 +44,8 @@ enum StatementKind {
       case DataStatement.Insert insert -> ofDml(insert.returning());
       case DataStatement.Update update -> ofDml(update.returning());
       case DataStatement.Delete delete -> ofDml(delete.returning());
-      case DataStatement.Merge _,
-          RoutineStatement.CallProcedure _,
-          RoutineStatement.Do _,
-          SessionStatement.Notify _ ->
-          WRITE;
+      case DataStatement.Merge _, SessionStatement.Notify _ -> WRITE;
+      case RoutineStatement.CallProcedure _, RoutineStatement.Do _ -> ROUTINE;
       case SessionStatement.AlterSystem _, SessionStatement.Execute _ -> OTHER;
       case SessionStatement _, DataStatement.Lock _ -> SESSION;
       default -> OTHER;

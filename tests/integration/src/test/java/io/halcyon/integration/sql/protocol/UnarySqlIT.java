@@ -213,10 +213,33 @@ class UnarySqlIT {
     var terminated = stub.execute(request(sql).build());
     Eventually.isEqualTo("running calls", () -> admin.value("SELECT count(*)" + running), "1");
     admin.run("SELECT pg_terminate_backend(pid)" + running);
-    assertThatThrownBy(terminated::get).hasMessageContaining("UNAVAILABLE: 57P01");
+    assertThatThrownBy(terminated::get).hasMessageContaining("ABORTED: 57P01");
 
-    admin.fails("57014", request(sql).putSettings("statement_timeout", "20"));
+    assertThat(admin.fails("57014", request(sql).putSettings("statement_timeout", "20")))
+        .hasMessageStartingWith("DEADLINE_EXCEEDED");
     assertThat(admin.value("SELECT count(*) FROM slow")).isEqualTo("0");
+  }
+
+  /// Istio retries `UNAVAILABLE` and `CANCELLED` by default.
+  @Test
+  void anErrorAfterACommitHasNoStatusThatProxiesRetry() {
+    admin.run("CREATE TABLE payouts (n int)");
+    String payout = "DO $$ BEGIN INSERT INTO payouts VALUES (1); COMMIT; %s; END $$";
+    String unavailable = "RAISE SQLSTATE '57P03'";
+
+    assertThat(admin.fails("57P03", request(payout.formatted(unavailable))))
+        .hasMessageStartingWith("UNKNOWN");
+    assertThat(
+            admin.fails(
+                "57P01",
+                request(
+                    payout.formatted(
+                        "PERFORM pg_terminate_backend(pg_backend_pid()), pg_sleep(600)"))))
+        .hasMessageStartingWith("UNKNOWN");
+    assertThat(admin.value("SELECT count(*) FROM payouts")).isEqualTo("2");
+
+    var inBlock = batch(statement("DO $$ BEGIN %s; END $$".formatted(unavailable)));
+    assertThat(admin.fails("57P03", inBlock)).hasMessageStartingWith("UNAVAILABLE");
   }
 
   @Test

@@ -84,17 +84,19 @@ class TimeoutsWithoutMajorityIT {
       impatient.forEach((sql, connection) -> ends.put(sql, begin(connection, sql)));
       for (var end : ends.entrySet()) {
         // A leader goes on answering reads for a moment.
-        assertThat(end.getValue().get()).as(end.getKey()).isIn("57014", "40003", "00000", "42P01");
+        assertThat(end.getValue().get()).as(end.getKey()).isIn("57014", "08007", "00000", "42P01");
       }
       String committed = cancelled(block, commit);
-      assertThat(committed).isIn("57014", "40003");
+      assertThat(committed).isIn("57014", "08007");
 
       cluster.node(2).start();
       Connection later = connect(cluster);
       if (committed.equals("57014")) {
         assertThat(rows(later, "select n from t where id = -1")).isEmpty();
+        run(block, "insert into t (n) values (3)");
+      } else {
+        assertThat(block.isClosed()).isTrue();
       }
-      run(block, "insert into t (n) values (3)");
     } finally {
       for (Connection connection : connections) {
         connection.close();

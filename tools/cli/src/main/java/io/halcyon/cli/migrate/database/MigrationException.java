@@ -19,6 +19,7 @@ public final class MigrationException extends RuntimeException {
           SqlState.CANNOT_CONNECT_NOW,
           SqlState.SERIALIZATION_FAILURE,
           SqlState.STATEMENT_COMPLETION_UNKNOWN,
+          SqlState.TRANSACTION_RESOLUTION_UNKNOWN,
           SqlState.DEADLOCK_DETECTED,
           SqlState.TRANSACTION_TIMEOUT,
           SqlState.TOO_MANY_CONNECTIONS,
@@ -72,8 +73,8 @@ public final class MigrationException extends RuntimeException {
     return isOfConnection() || TRANSIENT.contains(sqlState);
   }
 
-  /// Returns whether a connection could not be opened, or has broken.
+  /// Returns whether a connection could not be opened, or has broken without a word from its server.
   public boolean isOfConnection() {
-    return sqlState.startsWith("08");
+    return sqlState.startsWith("08") && !is(SqlState.TRANSACTION_RESOLUTION_UNKNOWN);
   }
 }
