@@ -94,9 +94,9 @@ public final class AsyncSqlClient {
   ///
   /// A subscription holds a pooled session until it ends or is canceled. `onNext` runs on the
   /// call's own thread and may block. A timeout that was set explicitly bounds each wait for rows.
-  /// The query is retried only until its first row is delivered, so no row arrives twice.
-  /// Canceling a subscription is like [closing a result][SqlResult#close]: a statement that has
-  /// begun and may write runs to its end.
+  /// The query is retried only until its first row is delivered, so no row arrives twice. Canceling
+  /// a subscription is like [closing a result][SqlResult#close]: a statement that has begun and may
+  /// write runs to its end.
   ///
   /// @throws IllegalArgumentException if a parameter's class has no SQL type
   /// @throws SqlException 22021 if a parameter has an invalid character

@@ -3,6 +3,7 @@ package io.halcyon.client;
 import io.halcyon.client.rpc.SqlStream;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.proto.v1.SqlDescribe;
 import io.halcyon.proto.v1.SqlDescription;
 import io.halcyon.proto.v1.SqlEnd;
@@ -27,7 +28,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import io.halcyon.core.failure.SqlState;
 import org.jspecify.annotations.Nullable;
 
 /// A SQL session on one router. It runs one statement at a time, and the caller controls

@@ -13,8 +13,8 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /// Connects and runs SQL through JDBC.
 ///
-/// Options are the driver's, such as `user=ann`. The user is `test` and the database is `halcyon`
-/// unless others are given. NULL is read as the text `null`.
+/// Options are the driver's, such as `user=ann`. The user and the database are `halcyon` unless
+/// others are given. NULL is read as the text `null`.
 public final class Jdbc {
   private Jdbc() {}
 
@@ -31,7 +31,7 @@ public final class Jdbc {
   public static String databaseUrl(String address, String database, String... options) {
     List<String> all = new ArrayList<>(List.of(options));
     if (all.stream().noneMatch(option -> option.startsWith("user="))) {
-      all.addFirst("user=test");
+      all.addFirst("user=halcyon");
     }
     return "jdbc:postgresql://%s/%s?%s".formatted(address, database, String.join("&", all));
   }

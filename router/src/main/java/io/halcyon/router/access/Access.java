@@ -90,10 +90,9 @@ public final class Access {
 
   /// The cached roles, and the key privileges of the users that have accessed keys.
   private record CachedRoles(
-      CatalogSnapshot catalog, long atNanos, Map<String, KeyPrivileges> keys) {
-    KeyPrivileges keys(Caller caller) {
-      return keys.computeIfAbsent(
-          caller.name(), name -> PrivilegeChecker.of(catalog, name).keyPrivileges());
+      CatalogSnapshot catalog, long atNanos, Map<Integer, KeyPrivileges> keys) {
+    KeyPrivileges keys(int role) {
+      return keys.computeIfAbsent(role, id -> PrivilegeChecker.ofRole(catalog, id).keyPrivileges());
     }
   }
 
@@ -372,7 +371,8 @@ public final class Access {
   private static boolean isAuthorized(Caller caller, RequestCategory category, CachedRoles roles) {
     return switch (category) {
       case SQL -> true;
-      case KEY_VALUE -> !roles.keys(caller).allowsNone();
+      case KEY_VALUE ->
+          !roles.keys(Tenants.of(roles.catalog(), 0, caller.name()).role()).allowsNone();
       case ADMINISTRATION -> PrivilegeChecker.of(roles.catalog(), caller.name()).isSuperuser();
     };
   }
@@ -439,14 +439,14 @@ public final class Access {
             Duration.ofMillis(TimeUnit.NANOSECONDS.toMillis(nanos) + 1));
   }
 
-  /// Returns a caller's key privileges from the cached roles; null if those are too old to allow
+  /// Returns a role's key privileges from the cached roles; null if those are too old to allow
   /// anything. Does not block once a client has been admitted.
-  @Nullable KeyPrivileges cachedKeyPrivileges(Caller caller) {
+  @Nullable KeyPrivileges cachedKeyPrivileges(int role) {
     CachedRoles last = lastRoles();
-    return isRecent(last) ? last.keys(caller) : null;
+    return isRecent(last) ? last.keys(role) : null;
   }
 
-  KeyPrivileges currentKeyPrivileges(Caller caller) {
-    return loadRoles().keys(caller);
+  KeyPrivileges currentKeyPrivileges(int role) {
+    return loadRoles().keys(role);
   }
 }

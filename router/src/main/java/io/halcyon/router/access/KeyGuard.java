@@ -23,7 +23,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Authorizes one caller's key accesses against cached privileges. Before denying an access, it
-/// checks again against the current privileges. Thread-safe; never blocks an event loop.
+/// checks again against the current privileges. They are those of the role that had the caller's
+/// name when the guard was created. Thread-safe; never blocks an event loop.
 public final class KeyGuard {
   /// Allows everything; used when authentication is off.
   public static final KeyGuard OPEN = new KeyGuard(null, Caller.ANONYMOUS, null);
@@ -76,7 +77,7 @@ public final class KeyGuard {
     if (accessControl == null) {
       return List.of();
     }
-    KeyPrivileges keyPrivileges = accessControl.cachedKeyPrivileges(caller);
+    KeyPrivileges keyPrivileges = accessControl.cachedKeyPrivileges(tenant.role());
     if (keyPrivileges == null) {
       return uses.get();
     }
@@ -122,7 +123,7 @@ public final class KeyGuard {
       return null;
     }
     try {
-      KeyPrivileges keyPrivileges = accessControl.currentKeyPrivileges(caller);
+      KeyPrivileges keyPrivileges = accessControl.currentKeyPrivileges(tenant.role());
       Failure denied = null;
       for (KeyAccess access : refused) {
         boolean allowed = keyPrivileges.allows(access);
@@ -148,7 +149,7 @@ public final class KeyGuard {
     if (accessControl == null || refused.isEmpty()) {
       return null;
     }
-    KeyPrivileges known = accessControl.cachedKeyPrivileges(caller);
+    KeyPrivileges known = accessControl.cachedKeyPrivileges(tenant.role());
     return known == null || known.allows(refused.getFirst())
         ? new Failure.Unavailable("this router has not been able to read the privileges")
         : denied(refused.getFirst());

@@ -18,12 +18,12 @@ import io.halcyon.sql.settings.Settings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import java.util.Objects;
 import org.slf4j.LoggerFactory;
 
 /// Serves one connection from startup to close. Owned by its thread, except for {@link

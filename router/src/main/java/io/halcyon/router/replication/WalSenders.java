@@ -63,7 +63,7 @@ public final class WalSenders implements AutoCloseable {
   }
 
   static boolean mayReplicate(Identity identity, CatalogSnapshot catalog) {
-    PrivilegeChecker user = PrivilegeChecker.of(catalog, identity.user(), identity.authenticated());
+    PrivilegeChecker user = identity.loginPrivileges(catalog);
     RoleDescriptor role = user.role();
     return user.isSuperuser() || (role != null && role.is(RoleDescriptor.Attribute.REPLICATION));
   }

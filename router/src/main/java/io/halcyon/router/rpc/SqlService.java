@@ -45,7 +45,8 @@ final class SqlService extends SqlGrpc.SqlImplBase {
         observer.onNext(response);
         observer.onCompleted();
       }
-      case SqlCall.Outcome.Failed(var error, var partial) -> observer.onError(SqlStatuses.exception(error, partial));
+      case SqlCall.Outcome.Failed(var error, var partial) ->
+          observer.onError(SqlStatuses.exception(error, partial));
     }
   }
 

@@ -76,7 +76,12 @@ public record SqlServices(
 
   SessionStartup admit(Caller caller, String database) {
     try {
-      return engine.admit(database, caller.name(), caller.authenticated());
+      SessionStartup startup = engine.admit(database, caller.name(), caller.authenticated());
+      // A schedule that a trusted name has created belongs to the first role.
+      if (caller.protocol() != Protocol.JOB || caller.authenticated()) {
+        startup.requireKnownUser(caller.name(), caller.authenticated());
+      }
+      return startup;
     } catch (SqlError refused) {
       throw recorded(refused, caller, database);
     }

@@ -3,7 +3,8 @@ package io.halcyon.router.sql;
 import java.util.function.LongConsumer;
 
 /// Cancels a request once both are known, in either order: that its client has stopped reading, and
-/// that it has no effect but its rows. Thread-safe: each side sets its id before it reads the other.
+/// that it has no effect but its rows. Thread-safe: each side sets its id before it reads the
+/// other.
 final class UnreadResults {
   private static final long NONE = -1;
 

@@ -35,7 +35,16 @@ class KeyGuardTest {
 
   /// Does what a router does once a second.
   private void reloadRoles() {
-    var _ = roles.access.currentKeyPrivileges(Roles.ALICE);
+    var _ = roles.access.currentKeyPrivileges(guard.tenant().role());
+  }
+
+  @Test
+  void aLaterRoleOfTheSameNameLendsNoRights() {
+    assertThat(judged()).isEqualTo("allowed");
+    roles.replace();
+    reloadRoles();
+    assertThat(judged()).startsWith("Denied");
+    assertThat(roles.guard().findDenied(() -> READ)).isEmpty();
   }
 
   @Test
@@ -52,7 +61,7 @@ class KeyGuardTest {
   void aRightThatIsTakenAwayEndsWhenTheRolesAreReadAgain() {
     assertThat(judged()).isEqualTo("allowed");
     roles.set("a/");
-    assertThat(roles.access.currentKeyPrivileges(Roles.ALICE).allowsNone()).isTrue();
+    assertThat(roles.access.currentKeyPrivileges(guard.tenant().role()).allowsNone()).isTrue();
     assertThat(guard.findDenied(() -> READ)).isEqualTo(READ);
   }
 

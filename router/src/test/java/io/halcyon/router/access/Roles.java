@@ -59,6 +59,12 @@ public final class Roles {
             .expiring(Calendar.ofUnixMillis(clock.millis() + valid.toMillis())));
   }
 
+  /// Drops alice, and gives her name to a new role that may read all keys.
+  void replace() {
+    become(RoleDescriptor.of(alice.id() + 1, alice.name(), alice.attributes()))
+        .set("", KeyRight.READ);
+  }
+
   private Roles become(RoleDescriptor changed) {
     alice = changed;
     catalog = new CatalogSnapshot(catalog.version() + 1, List.of(alice));

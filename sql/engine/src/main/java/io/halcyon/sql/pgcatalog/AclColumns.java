@@ -50,7 +50,11 @@ public final class AclColumns {
   /// in place of the bootstrap superuser.
   public static String name(RoleDescriptor role, CatalogSnapshot catalog, SessionContext session) {
     String user = SecurityContext.of(session).login();
-    return role.id() == SystemOids.OWNER && catalog.role(user) == null ? user : role.name();
+    return role.id() == SystemOids.OWNER
+            && session.services().identity().isTrustedName()
+            && catalog.role(user) == null
+        ? user
+        : role.name();
   }
 
   public static String ownerName(int object, CatalogSnapshot catalog, SessionContext session) {

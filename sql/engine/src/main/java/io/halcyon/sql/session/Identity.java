@@ -1,6 +1,8 @@
 package io.halcyon.sql.session;
 
 import io.halcyon.core.tenant.Tenant;
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.ClientConnection;
 
@@ -36,5 +38,17 @@ public record Identity(
         auditHook,
         ClientConnection.local(),
         Tenant.SYSTEM);
+  }
+
+  /// Returns the id of the role that logged in; 0 for a trusted name or the engine's own session.
+  public int loginRole() {
+    return Math.max(0, tenant.role());
+  }
+
+  /// Returns the privileges of the login, whatever role the session has set.
+  public PrivilegeChecker loginPrivileges(CatalogSnapshot catalog) {
+    return loginRole() == 0
+        ? PrivilegeChecker.of(catalog, user, authenticated)
+        : PrivilegeChecker.ofRole(catalog, loginRole());
   }
 }

@@ -158,6 +158,11 @@ final class SqlSessionServices
   }
 
   @Override
+  public int loginRole() {
+    return identity.loginRole();
+  }
+
+  @Override
   public SecurityContext securityContext() {
     return securityContext;
   }

@@ -47,7 +47,9 @@ public final class SuperuserStatus implements Predicate<SecurityContext> {
   /// Only the login can be a name that is trusted without being a role.
   private boolean isSuperuser(CatalogSnapshot catalog, String role) {
     Identity login = session.identity();
-    return PrivilegeChecker.of(catalog, role, login.authenticated() || !role.equals(login.user()))
+    return (role.equals(login.user())
+            ? login.loginPrivileges(catalog)
+            : PrivilegeChecker.of(catalog, role))
         .isSuperuser();
   }
 }

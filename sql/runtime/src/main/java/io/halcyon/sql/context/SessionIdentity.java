@@ -7,6 +7,16 @@ public interface SessionIdentity {
   /// Returns whether the session's user has authenticated.
   boolean authenticated();
 
+  /// Returns the id that the login's role had when the session began; 0 if it had none.
+  default int loginRole() {
+    return 0;
+  }
+
+  /// Returns whether the user is a superuser while its name has no role.
+  default boolean isTrustedName() {
+    return !authenticated() && loginRole() == 0;
+  }
+
   /// Returns the identities with which the statement runs; null without a session.
   @Nullable SecurityContext securityContext();
 

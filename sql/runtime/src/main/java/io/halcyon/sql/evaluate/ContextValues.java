@@ -2,6 +2,7 @@ package io.halcyon.sql.evaluate;
 
 import io.halcyon.sql.bound.BoundExpression.ContextValue;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionRoles;
 import io.halcyon.sql.text.IntervalCut;
 import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.type.PhysicalType;
@@ -28,8 +29,8 @@ final class ContextValues {
       case TIMESTAMP -> now(value, session);
       case LOCAL_TIME -> Calendar.timeOfDay(local(value, session));
       case LOCAL_TIMESTAMP -> local(value, session);
-      case USER -> session.current().user();
-      case SESSION_USER -> session.current().sessionUser();
+      case USER -> SessionRoles.currentUser(session);
+      case SESSION_USER -> SessionRoles.sessionUser(session);
       case DATABASE -> session.database();
     };
   }

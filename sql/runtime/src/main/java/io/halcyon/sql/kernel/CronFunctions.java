@@ -4,6 +4,7 @@ import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionRoles;
 import io.halcyon.sql.cron.Schedule;
 import io.halcyon.sql.error.SqlError;
 import java.util.Objects;
@@ -40,12 +41,12 @@ final class CronFunctions {
     if (view == null) {
       throw SqlError.unsupported("scheduling outside of a session");
     }
-    RoleDescriptor role = view.snapshot().role(name);
+    RoleDescriptor role = SessionRoles.find(view.snapshot(), session, name);
     if (role != null) {
       return role.id() == RoleDescriptor.PUBLIC.id() ? null : Long.valueOf(role.id());
     }
     boolean trusted =
-        !session.services().identity().authenticated()
+        session.services().identity().isTrustedName()
             && name.equals(SecurityContext.of(session).login());
     return trusted ? Long.valueOf(RoleDescriptor.FIRST.id()) : null;
   }

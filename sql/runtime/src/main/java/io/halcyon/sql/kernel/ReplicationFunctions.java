@@ -8,6 +8,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.context.ReplicationSlots;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionRoles;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.type.Types;
@@ -156,7 +157,8 @@ final class ReplicationFunctions {
     // Slots have no past, so a transaction that reads one needs the attribute today.
     CatalogSnapshot catalog = catalog(session);
     RoleDescriptor role =
-        Objects.requireNonNullElse(catalog.present(), catalog).role(session.user());
+        SessionRoles.find(
+            Objects.requireNonNullElse(catalog.present(), catalog), session, session.user());
     boolean allowed =
         services.privileges().superuser()
             || (role != null && role.is(RoleDescriptor.Attribute.REPLICATION));

@@ -4,6 +4,7 @@ import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionRandom;
+import io.halcyon.sql.context.SessionRoles;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.SnapshotName;
 import io.halcyon.sql.error.SqlError;
@@ -30,8 +31,8 @@ final class SessionFunctions {
   static void define(KernelTable table) {
 
     table.any("current_database", (_, session) -> session.database());
-    table.any("current_user", (_, session) -> session.current().user());
-    table.any("session_user", (_, session) -> session.current().sessionUser());
+    table.any("current_user", (_, session) -> SessionRoles.currentUser(session));
+    table.any("session_user", (_, session) -> SessionRoles.sessionUser(session));
     table.any(
         "current_schema",
         (_, session) -> {

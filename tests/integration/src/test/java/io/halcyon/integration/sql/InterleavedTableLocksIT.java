@@ -65,7 +65,7 @@ class InterleavedTableLocksIT {
 
   @BeforeAll
   static void connect() throws SQLException {
-    sessions = new InterleavedSessions(CLUSTER.jdbcUrl("test"), TABLES, SESSIONS);
+    sessions = new InterleavedSessions(CLUSTER.jdbcUrl("halcyon"), TABLES, SESSIONS);
   }
 
   @AfterAll

@@ -54,7 +54,7 @@ class InterleavingsIT {
 
   @BeforeAll
   static void setUp() throws Exception {
-    halcyon = new InterleavedSessions(CLUSTER.jdbcUrl("test"), TABLES, SESSIONS);
+    halcyon = new InterleavedSessions(CLUSTER.jdbcUrl("halcyon"), TABLES, SESSIONS);
     Integer port = Integer.getInteger("halcyon.differential.postgres");
     if (port != null) {
       postgres =

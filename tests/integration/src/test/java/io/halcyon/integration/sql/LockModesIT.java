@@ -47,7 +47,7 @@ class LockModesIT {
     Integer postgres = Integer.getInteger("halcyon.differential.postgres");
     url =
         postgres == null
-            ? CLUSTER.jdbcUrl("test")
+            ? CLUSTER.jdbcUrl("halcyon")
             : Jdbc.databaseUrl("127.0.0.1:" + postgres, "postgres", "user=postgres");
     one = new JdbcSession(url);
     two = new JdbcSession(url);

@@ -85,8 +85,8 @@ class LockTableIT {
   void itLosesIfAnotherHasWrittenAllTheSame() throws Exception {
     sql.update("CREATE TABLE second AS SELECT 1 AS a");
     try (SqlSession locker = sql.open();
-        JdbcSession other = new JdbcSession(CLUSTER.jdbcUrl("test"));
-        JdbcSession third = new JdbcSession(CLUSTER.jdbcUrl("test"))) {
+        JdbcSession other = new JdbcSession(CLUSTER.jdbcUrl("halcyon"));
+        JdbcSession third = new JdbcSession(CLUSTER.jdbcUrl("halcyon"))) {
       String pid = third.run("SELECT pg_backend_pid()");
       other.ok("BEGIN ISOLATION LEVEL READ COMMITTED; " + NEXT);
       third.ok("BEGIN ISOLATION LEVEL READ COMMITTED; SELECT FROM second FOR UPDATE");

@@ -79,7 +79,7 @@ class SerialOrderIT {
   @BeforeAll
   static void connect() throws SQLException {
     sessions =
-        new InterleavedSessions(CLUSTER.jdbcUrl("test"), DrawingStatements.TABLES, SESSIONS_MAX);
+        new InterleavedSessions(CLUSTER.jdbcUrl("halcyon"), DrawingStatements.TABLES, SESSIONS_MAX);
   }
 
   @AfterAll

@@ -2,13 +2,13 @@ package io.halcyon.cli.sql;
 
 import io.halcyon.cli.output.CsvOutput;
 import io.halcyon.cli.output.Terminal;
+import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlResult;
 import io.halcyon.client.SqlRow;
 import io.halcyon.client.SqlSession;
+import io.halcyon.core.failure.SqlState;
 import java.io.IOException;
 import java.util.Set;
-import io.halcyon.client.SqlException;
-import io.halcyon.core.failure.SqlState;
 import org.jspecify.annotations.Nullable;
 
 /// Runs statements on a session and prints what they return. Failures are thrown. Owned by one

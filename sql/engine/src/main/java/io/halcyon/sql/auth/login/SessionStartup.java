@@ -63,6 +63,24 @@ public record SessionStartup(
     return of(catalog, database, role, privilegeChecker.isSuperuser());
   }
 
+  /// Requires that a client's user is a role. Without authentication any name will do for as long
+  /// as the first role is the only one that can log in, because it cannot have meant another.
+  ///
+  /// @throws SqlError 28000 otherwise
+  public void requireKnownUser(String user, boolean authenticated) {
+    if (catalog.role(user) == null
+        && (authenticated || catalog.roles().stream().anyMatch(SessionStartup::isSecondLogin))) {
+      throw new SqlError(
+              SqlState.INVALID_AUTHORIZATION, "role \"%s\" does not exist".formatted(user))
+          .withHint(
+              "Log in as an existing role, such as \"%s\".".formatted(RoleDescriptor.FIRST.name()));
+    }
+  }
+
+  private static boolean isSecondLogin(RoleDescriptor role) {
+    return role.is(RoleDescriptor.Attribute.LOGIN) && role.id() != RoleDescriptor.FIRST.id();
+  }
+
   /// Returns the settings with which a role's sessions in a database begin, whether or not it may
   /// connect.
   public static Map<String, String> settingsOf(

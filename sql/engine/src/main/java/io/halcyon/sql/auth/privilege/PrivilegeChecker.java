@@ -24,6 +24,7 @@ import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionRoles;
 import io.halcyon.sql.error.SqlError;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -60,8 +61,8 @@ public final class PrivilegeChecker {
     this.present = now == null ? null : new PresentAccess(catalog, now, later.apply(now));
   }
 
-  /// Returns the checker for a session's current user. Without authentication, a user name that has
-  /// no role is a superuser, as every user was before roles existed.
+  /// Returns the checker for a session's current user. A name that logged in without a role and
+  /// without authentication is a superuser.
   ///
   /// @throws SqlError if the session has set a role that it may not assume
   public static PrivilegeChecker of(CatalogSnapshot catalog, SessionContext session) {
@@ -69,10 +70,26 @@ public final class PrivilegeChecker {
     if (reason == SecurityContext.Reason.ROLE) {
       SetRole.require(catalog, session, session.user());
     }
-    return of(
-        catalog,
-        session.user(),
-        reason != SecurityContext.Reason.LOGIN || session.services().identity().authenticated());
+    return reason == SecurityContext.Reason.LOGIN
+            || SessionRoles.boundId(session, session.user()) != 0
+        ? ofName(catalog, session, session.user())
+        : of(catalog, session.user());
+  }
+
+  /// Returns the checker for a name under which a session acts; see {@link SessionRoles}.
+  public static PrivilegeChecker ofName(
+      CatalogSnapshot catalog, SessionContext session, String name) {
+    int bound = SessionRoles.boundId(session, name);
+    return bound == 0
+        ? of(catalog, name, !session.services().identity().isTrustedName())
+        : ofRole(catalog, bound);
+  }
+
+  /// Returns the checker for the role with an id, or for `PUBLIC` if there is none.
+  public static PrivilegeChecker ofRole(CatalogSnapshot catalog, int id) {
+    RoleDescriptor role = catalog.find(id) instanceof RoleDescriptor found ? found : null;
+    return new PrivilegeChecker(
+        catalog, role, role != null && role.is(Attribute.SUPERUSER), now -> ofRole(now, id));
   }
 
   public static PrivilegeChecker of(CatalogSnapshot catalog, String user, boolean authenticated) {
@@ -453,8 +470,7 @@ public final class PrivilegeChecker {
 
   /// Returns a session's search path without the schemas on which its user lacks `USAGE`.
   public static List<String> searchPath(CatalogSnapshot catalog, SessionContext session) {
-    PrivilegeChecker user =
-        of(catalog, session.user(), session.services().identity().authenticated());
+    PrivilegeChecker user = ofName(catalog, session, session.user());
     return Lists.filter(
         session.searchPath(),
         name -> {

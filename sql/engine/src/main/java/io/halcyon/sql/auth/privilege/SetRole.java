@@ -49,8 +49,7 @@ public final class SetRole {
       return;
     }
     var _ = role(catalog, name);
-    if (!PrivilegeChecker.of(catalog, login, session.services().identity().authenticated())
-        .isSuperuser()) {
+    if (!PrivilegeChecker.ofName(catalog, session, login).isSuperuser()) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE,
           "permission denied to set session authorization \"%s\"".formatted(name));
@@ -65,7 +64,7 @@ public final class SetRole {
   public static void require(CatalogSnapshot catalog, SessionContext session, String name) {
     String user = SecurityContext.of(session).sessionUser();
     requireAuthorization(catalog, session, user);
-    requireMember(catalog, user, session.services().identity().authenticated(), name);
+    requireMember(catalog, user, PrivilegeChecker.ofName(catalog, session, user), name);
   }
 
   /// Requires that a user may act as the role that its connection request names, if any.
@@ -75,18 +74,18 @@ public final class SetRole {
       CatalogSnapshot catalog, String user, boolean authenticated, Map<String, String> requested) {
     requested.forEach((name, value) -> {
       if (SETTING.equalsIgnoreCase(name) && namesRole(name, value)) {
-        requireMember(catalog, user, authenticated, value);
+        requireMember(catalog, user, PrivilegeChecker.of(catalog, user, authenticated), value);
       }
     });
   }
 
   private static void requireMember(
-      CatalogSnapshot catalog, String user, boolean authenticated, String name) {
+      CatalogSnapshot catalog, String user, PrivilegeChecker privileges, String name) {
     if (name.equals(user)) {
       return;
     }
     RoleDescriptor role = role(catalog, name);
-    if (!PrivilegeChecker.of(catalog, user, authenticated).isMemberOf(role)) {
+    if (!privileges.isMemberOf(role)) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to set role \"%s\"".formatted(name));
     }

@@ -27,10 +27,7 @@ public record LimitChanges(CatalogSnapshot catalog, SessionContext session, bool
   /// right, so that a function which an administrator wrote for another purpose cannot be misused.
   public static boolean isAdministrator(CatalogSnapshot catalog, SessionContext session) {
     return PrivilegeChecker.of(catalog, session).isSuperuser()
-        && PrivilegeChecker.of(
-                catalog,
-                SecurityContext.of(session).login(),
-                session.services().identity().authenticated())
+        && PrivilegeChecker.ofName(catalog, session, SecurityContext.of(session).login())
             .isSuperuser();
   }
 

@@ -21,7 +21,7 @@ public record CatalogObjectAccess(Supplier<CatalogView> current) implements Obje
     CatalogSnapshot catalog = current.get().snapshot();
     SchemaDescriptor schema = catalog.schema(name);
     if (schema != null) {
-      PrivilegeChecker.of(catalog, session.user(), session.services().identity().authenticated())
+      PrivilegeChecker.ofName(catalog, session, session.user())
           .require(Privilege.USAGE, schema.id());
     }
   }

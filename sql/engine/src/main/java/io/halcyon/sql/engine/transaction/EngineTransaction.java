@@ -282,7 +282,7 @@ public final class EngineTransaction implements DdlTransaction {
         .roles()
         .add(
             SecurityContext.of(context),
-            context.services().identity().authenticated(),
+            !context.services().identity().isTrustedName(),
             snapshot())) {
       schema.dependencies().requirePrivileges(catalog.committed(), schema.latest().snapshot());
     }

@@ -351,7 +351,7 @@ record PrivilegeFunctionEvaluator(
     }
     // Without authentication, a user name that has no role acts as the bootstrap superuser.
     if (given.equals(SecurityContext.of(session).login())
-        && !session.services().identity().authenticated()) {
+        && session.services().identity().isTrustedName()) {
       return RoleDescriptor.FIRST.id();
     }
     throw undefined("role", given);

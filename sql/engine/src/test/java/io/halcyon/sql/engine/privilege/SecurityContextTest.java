@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.sql.answer.Answer;
 import io.halcyon.sql.engine.SessionRunner;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -93,6 +94,48 @@ class SecurityContextTest {
     refused(
         gone,
         "create function all_of_it() returns int security definer return (select n from secret)");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theSessionOfADroppedRoleHasOnlyThePrivilegesOfPublic(boolean authenticated) {
+    owner.run(
+        """
+        create user gone in role staff; grant select on log to public;
+        grant create on schema public to public;
+        create table mail as select 'gone' as addressee; grant select on mail to public;
+        alter table mail enable row level security;
+        create policy own on mail using (addressee = current_user)
+        """);
+    SessionRunner gone = new SessionRunner(owner.storage, "gone", Map.of(), authenticated);
+    gone.run("prepare peek as table secret; execute peek; table mail");
+
+    for (String change : List.of("drop user gone", "create user gone superuser in role staff")) {
+      owner.run(change);
+      gone.run("select count(*) from log");
+      for (String text :
+          List.of(
+              "table secret",
+              "execute peek",
+              "set role staff",
+              "set session authorization eve",
+              "set role gone; table secret",
+              "create table mine (n int)",
+              "create role accomplice")) {
+        refused(gone, text);
+      }
+      assertThat(gone.ask("show is_superuser").lines().toString()).contains("off");
+      for (String text : List.of("table mail", "select session_user")) {
+        assertThat(gone.ask(text).error()).extracting(Answer.Failure::sqlState).isEqualTo("42704");
+      }
+    }
+    refused(gone, "alter role current_user password 'mine'");
+  }
+
+  @Test
+  void aTrustedNameStaysASuperuserAfterItHasCreatedALoginRole() {
+    owner.run("create user second; table secret");
+    assertThat(owner.ask("show is_superuser").lines().toString()).contains("on");
   }
 
   @Test

@@ -151,7 +151,7 @@ class ColocationCostsIT {
   private static String shardOf(EmbeddedCluster cluster, String database) throws SQLException {
     try (Connection sql =
         DriverManager.getConnection(
-            "jdbc:postgresql://%s/%s?user=test"
+            "jdbc:postgresql://%s/%s?user=halcyon"
                 .formatted(cluster.routerPostgresAddress(), database))) {
       run(sql, "create table t ()");
       return rows(sql, "select shard from halcyon_table_placement").getFirst();

@@ -25,7 +25,7 @@ class DdlCostsIT {
         Costs costs = Costs.of(cluster);
         JdbcSession session =
             new JdbcSession(
-                "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test")) {
+                "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=halcyon")) {
       session.ok("CREATE TABLE t AS SELECT generate_series(1, 6000) AS id");
       session.ok("CREATE TABLE other (id int PRIMARY KEY)");
       int columns = 0;

@@ -17,7 +17,7 @@ class SequenceCostsIT {
         Costs costs = Costs.of(cluster);
         JdbcSession session =
             new JdbcSession(
-                "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test")) {
+                "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=halcyon")) {
       session.ok("CREATE SEQUENCE s; CREATE TABLE t (id int PRIMARY KEY)");
       // This returns once the router has a lease.
       var _ = costs.least(() -> session.ok("TABLE t"));

@@ -27,8 +27,8 @@ class DdlAfterWritesIT {
   @BeforeEach
   void connect() throws SQLException {
     String schema = "s" + schemas++;
-    changer = new JdbcSession(CLUSTER.jdbcUrl("test") + "&currentSchema=" + schema);
-    writer = new JdbcSession(CLUSTER.jdbcUrl("test") + "&currentSchema=" + schema);
+    changer = new JdbcSession(CLUSTER.jdbcUrl("halcyon") + "&currentSchema=" + schema);
+    writer = new JdbcSession(CLUSTER.jdbcUrl("halcyon") + "&currentSchema=" + schema);
     changer.ok(
         "CREATE SCHEMA %s; CREATE TABLE t (id int PRIMARY KEY, v int); CREATE TABLE other ()"
             .formatted(schema));

@@ -43,8 +43,8 @@ class LockTableModesIT {
   @BeforeEach
   void connect() throws SQLException {
     String schema = "s" + schemas++;
-    first = new JdbcSession(CLUSTER.jdbcUrl("test") + "&currentSchema=" + schema);
-    second = new JdbcSession(CLUSTER.jdbcUrl("test") + "&currentSchema=" + schema);
+    first = new JdbcSession(CLUSTER.jdbcUrl("halcyon") + "&currentSchema=" + schema);
+    second = new JdbcSession(CLUSTER.jdbcUrl("halcyon") + "&currentSchema=" + schema);
     first.ok("CREATE SCHEMA " + schema + "; CREATE TABLE receipt AS SELECT 1 AS n");
   }
 

@@ -30,8 +30,8 @@ class SequenceChangesIT {
   @BeforeEach
   void connect() throws SQLException {
     String schema = "s" + schemas++;
-    changer = new JdbcSession(CLUSTER.jdbcUrl("test") + "&currentSchema=" + schema);
-    user = new JdbcSession(CLUSTER.jdbcUrl("test") + "&currentSchema=" + schema);
+    changer = new JdbcSession(CLUSTER.jdbcUrl("halcyon") + "&currentSchema=" + schema);
+    user = new JdbcSession(CLUSTER.jdbcUrl("halcyon") + "&currentSchema=" + schema);
     changer.ok(
         """
         CREATE SCHEMA %s;

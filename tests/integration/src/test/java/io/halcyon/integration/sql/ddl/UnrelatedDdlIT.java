@@ -113,7 +113,7 @@ class UnrelatedDdlIT {
         "create user udi_app createdb createrole",
         "create database udi_one owner udi_app",
         "create database udi_two");
-    run(connect("udi_one", "test"), "create schema aside");
+    run(connect("udi_one", "halcyon"), "create schema aside");
   }
 
   @AfterEach
@@ -147,9 +147,10 @@ class UnrelatedDdlIT {
 
   /// Returns DDL in the transactions' schema, in another schema and in another database.
   private List<Script> ddl() throws SQLException {
-    List<Script> ddl = new ArrayList<>(scripts(DDL + DDL_OF_DATABASE, "udi_one", "public", "test"));
-    ddl.addAll(scripts(DDL, "udi_one", "aside", "test"));
-    ddl.addAll(scripts(DDL, "udi_two", "public", "test"));
+    List<Script> ddl =
+        new ArrayList<>(scripts(DDL + DDL_OF_DATABASE, "udi_one", "public", "halcyon"));
+    ddl.addAll(scripts(DDL, "udi_one", "aside", "halcyon"));
+    ddl.addAll(scripts(DDL, "udi_two", "public", "halcyon"));
     return ddl;
   }
 
@@ -181,7 +182,7 @@ class UnrelatedDdlIT {
   private void assertNothingWasRepeated() throws SQLException {
     assertThat(
             rows(
-                connect("udi_one", "test"),
+                connect("udi_one", "halcyon"),
                 """
                 select sum(xact_rollback + replays)
                 from pg_stat_database join halcyon_stat_replays using (datname)
@@ -253,7 +254,7 @@ class UnrelatedDdlIT {
 
     assertThat(
             rows(
-                connect("udi_one", "test"),
+                connect("udi_one", "halcyon"),
                 "select relname from pg_class where relname like 'udi\\_suite%'"))
         .isEmpty();
     assertNothingWasRepeated();

@@ -37,7 +37,7 @@ final class RawSession implements AutoCloseable {
     socket.setSoTimeout(PATIENCE_MILLIS);
     socket.setTcpNoDelay(true);
     in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-    byte[] startup = message('?', 3 << 16, "user", "test", parameter, value, "");
+    byte[] startup = message('?', 3 << 16, "user", "halcyon", parameter, value, "");
     send(Arrays.copyOfRange(startup, 1, startup.length));
     var _ = until("Z");
   }

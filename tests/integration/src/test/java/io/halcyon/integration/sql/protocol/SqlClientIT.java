@@ -19,6 +19,9 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -280,6 +283,26 @@ class SqlClientIT {
     assertThatThrownBy(() -> session.query("SELECT 1")).isInstanceOf(HalcyonException.class);
     sql.update("UPDATE broken SET n = 2");
     assertThat(sql.query("SELECT n FROM broken").getFirst().getInt(0)).isEqualTo(2);
+  }
+
+  @Test
+  void anUnknownNameIsRefusedWhileASecondRoleCanLogIn() throws SQLException {
+    SqlClient typo = sql.with(new SqlOptions("clrek", "", Map.of()));
+    sql.update("CREATE TABLE wages (n int)");
+    try (SqlSession early = typo.open()) {
+      early.update("CREATE USER clerk");
+      try (SqlSession clerk = sql.with(new SqlOptions("clerk", "", Map.of())).open()) {
+        failsWith("28000", typo::open);
+        failsWith("28000", () -> typo.query(sql.newRequestId(), "TABLE wages"));
+        Jdbc.failsWith("28000", () -> Jdbc.connect(cluster, "user=clrek"));
+
+        early.update("DROP USER clerk");
+        failsWith("42501", () -> clerk.query("TABLE wages"));
+      }
+    }
+    try (Connection anyone = Jdbc.connect(cluster, "user=clrek")) {
+      assertThat(Jdbc.rows(anyone, "TABLE wages")).isEmpty();
+    }
   }
 
   @Test

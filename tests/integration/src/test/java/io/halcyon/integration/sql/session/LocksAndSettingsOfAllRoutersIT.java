@@ -53,7 +53,7 @@ class LocksAndSettingsOfAllRoutersIT {
   static void start() throws Exception {
     cluster = Halcyon.cluster(1).shards(2).readyWithin(Duration.ofMinutes(2)).start();
     far = anotherRouter();
-    try (JdbcSession session = new JdbcSession(url(far, "test"))) {
+    try (JdbcSession session = new JdbcSession(url(far, "halcyon"))) {
       session.ok(
           """
           create table accounts (id int primary key, n int);
@@ -91,7 +91,7 @@ class LocksAndSettingsOfAllRoutersIT {
     for (JdbcSession session : sessions) {
       session.close();
     }
-    try (JdbcSession last = new JdbcSession(url(far, "test"))) {
+    try (JdbcSession last = new JdbcSession(url(far, "halcyon"))) {
       last.ok("alter system reset all");
       await(last, "select pg_reload_conf(), count(*) from pg_locks", "t|0");
     }
@@ -107,7 +107,7 @@ class LocksAndSettingsOfAllRoutersIT {
   }
 
   private JdbcSession near() throws SQLException {
-    return at(cluster.router(), "test");
+    return at(cluster.router(), "halcyon");
   }
 
   private static void await(JdbcSession session, String sql, String wanted) {
@@ -126,7 +126,7 @@ class LocksAndSettingsOfAllRoutersIT {
           select pg_advisory_xact_lock(1, -2) @ select pg_advisory_xact_lock_shared(1, -2) @ advisory|advisory lock (1, -2)|ShareLock
           """)
   void aWaiterIsMatchedToItsHolder(String held, String wanted, String shown) throws Exception {
-    JdbcSession holder = at(far, "test");
+    JdbcSession holder = at(far, "halcyon");
     JdbcSession waiter = near();
     String holderPid = holder.run("select pg_backend_pid()");
     String waiterPid = waiter.run("select pg_backend_pid()");
@@ -134,7 +134,9 @@ class LocksAndSettingsOfAllRoutersIT {
     CompletableFuture<String> answer = waiter.start(wanted);
 
     await(
-        at(far, "test"), CHAINS, "%s|%s|{%s}|%s".formatted(waiterPid, holderPid, holderPid, shown));
+        at(far, "halcyon"),
+        CHAINS,
+        "%s|%s|{%s}|%s".formatted(waiterPid, holderPid, holderPid, shown));
 
     holder.ok("commit");
     assertThat(answer.get()).doesNotStartWith("!");
@@ -142,14 +144,14 @@ class LocksAndSettingsOfAllRoutersIT {
 
   @Test
   void aLargeTransactionListsOnlyItsFirstRowLocks() throws Exception {
-    at(far, "test").ok("begin; table accounts for update");
+    at(far, "halcyon").ok("begin; table accounts for update");
 
     await(near(), "select count(*) from pg_locks where locktype = 'tuple'", "100");
   }
 
   @ParameterizedTest
   @CsvSource({
-    "test, true",
+    "halcyon, true",
     "reader, true",
     "of_key, true",
     "of_other, false",
@@ -157,7 +159,7 @@ class LocksAndSettingsOfAllRoutersIT {
     "tenant, false"
   })
   void aLockedKeyIsShownOnlyToRolesThatMayReadIt(String user, boolean sees) throws Exception {
-    at(far, "test").ok("begin; update secrets set n = 1");
+    at(far, "halcyon").ok("begin; update secrets set n = 1");
     String name = sees ? "secrets(name='it''s')" : "secrets";
 
     await(
@@ -178,7 +180,7 @@ class LocksAndSettingsOfAllRoutersIT {
   void aDeadlockNamesItsRow() throws Exception {
     JdbcSession older = near();
     older.ok("begin; update accounts set n = 1 where id = 1");
-    try (Connection younger = DriverManager.getConnection(url(far, "test"))) {
+    try (Connection younger = DriverManager.getConnection(url(far, "halcyon"))) {
       Jdbc.run(younger, "begin", "update accounts set n = 1 where id = 2");
       CompletableFuture<String> answer =
           older.startWaiting("update accounts set n = 2 where id = 2");
@@ -191,7 +193,7 @@ class LocksAndSettingsOfAllRoutersIT {
 
   @Test
   void aChangedRangeIsNotBlamedOnItsFirstRow() throws Exception {
-    try (Connection loser = DriverManager.getConnection(url(far, "test"))) {
+    try (Connection loser = DriverManager.getConnection(url(far, "halcyon"))) {
       Jdbc.run(loser, "begin", "select n from accounts where id >= 290");
       near().ok("update accounts set n = n + 1 where id = 295");
       near().ok("select n from accounts where id = 1");
@@ -234,7 +236,7 @@ class LocksAndSettingsOfAllRoutersIT {
     String shown =
         "select setting, source from pg_settings where name = 'log_min_duration_statement'";
     JdbcSession admin = near();
-    JdbcSession open = at(far, "test");
+    JdbcSession open = at(far, "halcyon");
     try (LogLines slow = new LogLines(StatementLog.class.getName());
         LogLines audit = new LogLines("halcyon.audit")) {
       admin.ok("alter system set log_min_duration_statement = '0ms'");
@@ -251,10 +253,10 @@ class LocksAndSettingsOfAllRoutersIT {
                   .map(line -> line.get("user") + " " + line.getOrDefault("sqlstate", "tries"))
                   .sorted()
                   .toList(),
-          List.of("reader 42501", "reader tries", "test 00000", "test tries"));
+          List.of("halcyon 00000", "halcyon tries", "reader 42501", "reader tries"));
     }
     try (Router later = anotherRouter();
-        Connection session = DriverManager.getConnection(url(later, "test"))) {
+        Connection session = DriverManager.getConnection(url(later, "halcyon"))) {
       assertThat(Jdbc.rows(session, shown)).containsExactly("0|configuration file");
       Jdbc.run(session, "alter system reset log_min_duration_statement");
     }

@@ -111,7 +111,7 @@ class SessionsOfAllRoutersIT {
 
   @BeforeEach
   void theRoutersHearEachOther() throws Exception {
-    operator = connect(cluster.routerPostgresAddress(), "test");
+    operator = connect(cluster.routerPostgresAddress(), "halcyon");
     Connection probe = farAway();
     awaitSessions(probe, 2);
     awaitSessions(operator, 2);
@@ -133,7 +133,7 @@ class SessionsOfAllRoutersIT {
   }
 
   private Connection farAway() throws Exception {
-    return farAway("test");
+    return farAway("halcyon");
   }
 
   /// Retries the connection, because recently closed sessions may still occupy their slots.
@@ -226,7 +226,7 @@ class SessionsOfAllRoutersIT {
     for (int i = 1; i < FAR_CONNECTIONS_MAX; i++) {
       var _ = farAway();
     }
-    assertThat(admitted("test")).isFalse();
+    assertThat(admitted("halcyon")).isFalse();
     Future<?> sleep = sleeping(sleeper);
     requestCancel(far.postgresAddress(), sleeper, 0);
     failsWith("57014", sleep::get);
@@ -240,7 +240,7 @@ class SessionsOfAllRoutersIT {
             rows(
                 operator,
                 about(pid(other), "datname, usename, application_name, client_addr, router")))
-        .containsExactly("halcyon|test|till|127.0.0.1|" + far.grpcAddress());
+        .containsExactly("halcyon|halcyon|till|127.0.0.1|" + far.grpcAddress());
     run(other, "select 'secret'");
     assertThat(rows(operator, shown)).containsExactly("idle|null|ClientRead|select ?");
     run(other, "begin");
@@ -256,7 +256,7 @@ class SessionsOfAllRoutersIT {
         operator,
         "create table stock (id int primary key, n int); insert into stock values (1, 0)");
     Connection holder = farAway();
-    Connection waiter = connect(cluster.routerPostgresAddress(), "test");
+    Connection waiter = connect(cluster.routerPostgresAddress(), "halcyon");
     run(holder, "begin; select pg_advisory_lock(7); update stock set n = 100 where id = 1");
     Future<List<String>> waiting =
         meanwhile(() -> rows(waiter, "update stock set n = n + 1 where id = 1 returning n"));
@@ -279,7 +279,7 @@ class SessionsOfAllRoutersIT {
   void ddlIsListedBothAsWaiterAndAsBlocker() throws Exception {
     run(operator, "create table price (id int primary key); create table apart (id int)");
     Connection forgotten = farAway();
-    Connection changer = connect(cluster.routerPostgresAddress(), "test");
+    Connection changer = connect(cluster.routerPostgresAddress(), "halcyon");
     run(forgotten, "begin; insert into price values (1)");
     run(farAway(), "begin; insert into apart values (1)");
     Future<?> change =
@@ -437,8 +437,8 @@ class SessionsOfAllRoutersIT {
   void routersReachEachOtherWhicheverNodeIsLost() throws Exception {
     try (EmbeddedCluster three = Halcyon.cluster(3).shards(1).readyWithin(PATIENCE).start();
         Router second = secondRouter(three);
-        Connection asker = connect(three.routerPostgresAddress(), "test");
-        Connection _ = connect(second.postgresAddress(), "test")) {
+        Connection asker = connect(three.routerPostgresAddress(), "halcyon");
+        Connection _ = connect(second.postgresAddress(), "halcyon")) {
       for (EmbeddedNode node : three.nodes()) {
         awaitSessions(asker, 2);
         node.stop();

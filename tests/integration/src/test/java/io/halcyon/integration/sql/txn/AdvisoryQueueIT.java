@@ -27,7 +27,7 @@ class AdvisoryQueueIT {
   private final List<JdbcSession> sessions = new ArrayList<>();
 
   private JdbcSession session() throws SQLException {
-    sessions.add(new JdbcSession(CLUSTER.jdbcUrl("test")));
+    sessions.add(new JdbcSession(CLUSTER.jdbcUrl("halcyon")));
     return sessions.getLast();
   }
 

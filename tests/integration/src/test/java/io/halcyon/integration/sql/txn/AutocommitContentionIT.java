@@ -59,7 +59,7 @@ class AutocommitContentionIT {
   }
 
   private static JdbcSession connect() throws SQLException {
-    return new JdbcSession(CLUSTER.jdbcUrl("test"));
+    return new JdbcSession(CLUSTER.jdbcUrl("halcyon"));
   }
 
   static Stream<Arguments> increments() {

@@ -56,8 +56,8 @@ class HiddenRowLocksIT {
           3 | is_member(tenant)
           """)
   void aHiddenRowIsNotLocked(int n, String policy) throws SQLException {
-    try (JdbcSession owner = new JdbcSession(CLUSTER.jdbcUrl("test"));
-        JdbcSession tenant = new JdbcSession(CLUSTER.jdbcUrl("test"))) {
+    try (JdbcSession owner = new JdbcSession(CLUSTER.jdbcUrl("halcyon"));
+        JdbcSession tenant = new JdbcSession(CLUSTER.jdbcUrl("halcyon"))) {
       String role = "hidden" + n;
       owner.ok(
           """

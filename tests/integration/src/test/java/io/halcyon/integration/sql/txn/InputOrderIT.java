@@ -57,8 +57,8 @@ class InputOrderIT {
 
   @BeforeEach
   void connect() throws SQLException {
-    first = new JdbcSession(CLUSTER.jdbcUrl("test"));
-    second = new JdbcSession(CLUSTER.jdbcUrl("test"));
+    first = new JdbcSession(CLUSTER.jdbcUrl("halcyon"));
+    second = new JdbcSession(CLUSTER.jdbcUrl("halcyon"));
     first.ok(
         """
         DELETE FROM account; DELETE FROM audit; DELETE FROM by_serial;
@@ -307,7 +307,7 @@ class InputOrderIT {
     List<JdbcSession> sessions = new ArrayList<>();
     List<CompletableFuture<Void>> clients = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
-      JdbcSession session = new JdbcSession(CLUSTER.jdbcUrl("test"));
+      JdbcSession session = new JdbcSession(CLUSTER.jdbcUrl("halcyon"));
       sessions.add(session);
       clients.add(
           CompletableFuture.runAsync(() -> deposit(session, 10), Thread::startVirtualThread));

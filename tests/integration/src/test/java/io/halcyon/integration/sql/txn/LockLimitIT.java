@@ -22,8 +22,8 @@ class LockLimitIT {
 
   @Test
   void itWaitsForTheWriterOfARowBeyondTheLimit() throws Exception {
-    try (JdbcSession large = new JdbcSession(CLUSTER.jdbcUrl("test"));
-        JdbcSession writer = new JdbcSession(CLUSTER.jdbcUrl("test"))) {
+    try (JdbcSession large = new JdbcSession(CLUSTER.jdbcUrl("halcyon"));
+        JdbcSession writer = new JdbcSession(CLUSTER.jdbcUrl("halcyon"))) {
       writer.ok("CREATE TABLE item (id int PRIMARY KEY, n int)");
       writer.ok("INSERT INTO item SELECT generate_series(1, 12000), 0");
       beginWithAllLocksUsed(large);

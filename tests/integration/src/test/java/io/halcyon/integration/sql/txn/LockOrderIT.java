@@ -46,7 +46,7 @@ class LockOrderIT {
   }
 
   private static JdbcSession open() throws SQLException {
-    return new JdbcSession(CLUSTER.jdbcUrl("test"));
+    return new JdbcSession(CLUSTER.jdbcUrl("halcyon"));
   }
 
   @BeforeEach

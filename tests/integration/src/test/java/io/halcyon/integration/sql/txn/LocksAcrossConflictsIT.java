@@ -47,7 +47,7 @@ class LocksAcrossConflictsIT {
   private static JdbcSession connect() throws SQLException {
     JdbcSession session =
         new JdbcSession(
-            "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
+            "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=halcyon");
     session.ok("SET default_transaction_isolation = serializable");
     return session;
   }

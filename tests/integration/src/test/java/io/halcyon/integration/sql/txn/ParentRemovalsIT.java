@@ -42,7 +42,7 @@ class ParentRemovalsIT {
   }
 
   private static JdbcSession open() throws SQLException {
-    return new JdbcSession(CLUSTER.jdbcUrl("test"));
+    return new JdbcSession(CLUSTER.jdbcUrl("halcyon"));
   }
 
   @BeforeEach

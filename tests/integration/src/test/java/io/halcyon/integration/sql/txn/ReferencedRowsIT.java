@@ -36,7 +36,7 @@ class ReferencedRowsIT {
   }
 
   private static JdbcSession open() throws SQLException {
-    return new JdbcSession(CLUSTER.jdbcUrl("test"));
+    return new JdbcSession(CLUSTER.jdbcUrl("halcyon"));
   }
 
   @BeforeEach

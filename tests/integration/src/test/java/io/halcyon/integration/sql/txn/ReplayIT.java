@@ -112,8 +112,8 @@ class ReplayIT {
   void theVictimOfADeadlockRunsAgainWithoutItsLocks() throws Exception {
     sql.update(
         "CREATE TABLE fees (id int PRIMARY KEY, n int) WITH (cached = on); INSERT INTO fees VALUES (1, 0)");
-    try (JdbcSession holder = new JdbcSession(CLUSTER.jdbcUrl("test"));
-        JdbcSession victim = new JdbcSession(CLUSTER.jdbcUrl("test"))) {
+    try (JdbcSession holder = new JdbcSession(CLUSTER.jdbcUrl("halcyon"));
+        JdbcSession victim = new JdbcSession(CLUSTER.jdbcUrl("halcyon"))) {
       holder.ok("BEGIN; UPDATE fees SET n = n + 10");
       CompletableFuture<String> waiting =
           victim.startWaiting(

@@ -50,7 +50,7 @@ class UncommittedDeletesIT {
   }
 
   private static JdbcSession open() throws SQLException {
-    return new JdbcSession(CLUSTER.jdbcUrl("test"));
+    return new JdbcSession(CLUSTER.jdbcUrl("halcyon"));
   }
 
   @BeforeEach
@@ -250,7 +250,7 @@ class UncommittedDeletesIT {
   @Test
   void doingNothingWaitsForTheDeletesOfABatch() throws Exception {
     first.ok("INSERT INTO seat SELECT generate_series(2, 9)");
-    try (Connection batching = DriverManager.getConnection(CLUSTER.jdbcUrl("test"));
+    try (Connection batching = DriverManager.getConnection(CLUSTER.jdbcUrl("halcyon"));
         PreparedStatement delete = batching.prepareStatement("DELETE FROM seat WHERE id = ?")) {
       batching.setAutoCommit(false);
       for (int id = 2; id <= 9; id++) {

@@ -35,7 +35,7 @@ class WaitingWritersIT {
 
   @BeforeAll
   static void createTables() throws SQLException {
-    try (JdbcSession session = new JdbcSession(CLUSTER.jdbcUrl("test"))) {
+    try (JdbcSession session = new JdbcSession(CLUSTER.jdbcUrl("halcyon"))) {
       session.ok(
           """
           CREATE TABLE unrelated (n int);
@@ -55,8 +55,8 @@ class WaitingWritersIT {
 
   @BeforeEach
   void connect() throws SQLException {
-    first = new JdbcSession(CLUSTER.jdbcUrl("test"));
-    second = new JdbcSession(CLUSTER.jdbcUrl("test"));
+    first = new JdbcSession(CLUSTER.jdbcUrl("halcyon"));
+    second = new JdbcSession(CLUSTER.jdbcUrl("halcyon"));
     first.ok(
         """
         DO $$ BEGIN

@@ -73,7 +73,8 @@ public final class MigrationException extends RuntimeException {
     return isOfConnection() || TRANSIENT.contains(sqlState);
   }
 
-  /// Returns whether a connection could not be opened, or has broken without a word from its server.
+  /// Returns whether a connection could not be opened, or has broken without a word from its
+  /// server.
   public boolean isOfConnection() {
     return sqlState.startsWith("08") && !is(SqlState.TRANSACTION_RESOLUTION_UNKNOWN);
   }
