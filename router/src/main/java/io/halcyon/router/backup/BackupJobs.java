@@ -26,11 +26,13 @@ import io.halcyon.sql.catalog.store.JobStore;
 import io.halcyon.sql.catalog.store.JobTask;
 import io.halcyon.sql.engine.job.JobErrors;
 import io.halcyon.sql.engine.job.JobRequest;
+import io.halcyon.sql.engine.schemachange.JobControl;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.restore.DatabaseStorage;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /// Starts backups and restores as jobs, and takes part in those of all routers. Thread-safe.
@@ -48,6 +51,9 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
           StartJob.Action.BACKUP, StartBackupJobRequest.Kind.BACKUP,
           StartJob.Action.CONTINUOUS_BACKUP, StartBackupJobRequest.Kind.CONTINUOUS_BACKUP,
           StartJob.Action.RESTORE, StartBackupJobRequest.Kind.RESTORE);
+
+  /// Longer than a wait for the lease of a dead writer, and shorter than a command's call.
+  private static final Duration ACCEPT_TIMEOUT = Duration.ofSeconds(90);
 
   private final BackupServices services;
   private final PartWorkers workers;
@@ -94,6 +100,48 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
     return submit(spec, statement.statement(), statement.submitter(), statement.role());
   }
 
+  /// Only the job of a continuous backup can tell whether it may write to its location, because
+  /// that takes the writer's lease. It stores a checkpoint once it has.
+  @Override
+  public void awaitAccepted(int id, BooleanSupplier cancelled) {
+    JobControl jobs = services.jobs();
+    long deadline = services.clock().monotonicNanos() + ACCEPT_TIMEOUT.toNanos();
+    JobReport report =
+        jobs.poll(
+            id,
+            () -> {
+              JobReport now = Objects.requireNonNull(jobs.report(id));
+              boolean late = services.clock().monotonicNanos() - deadline > 0;
+              return isAccepted(now) || isEnding(now) || late || cancelled.getAsBoolean()
+                  ? now
+                  : null;
+            });
+    if (isAccepted(report)) {
+      return;
+    }
+    if (isEnding(report) || cancelled.getAsBoolean()) {
+      // Such a job never succeeds, so this throws its error.
+      var _ = jobs.await(id, cancelled);
+    }
+    jobs.cancelForSubmitter(id);
+    JobRun run = report.run();
+    String trouble = run == null ? null : run.trouble();
+    throw new SqlError(
+        SqlState.IO_ERROR,
+        "the continuous backup could not begin, and job %d is canceled%s"
+            .formatted(id, trouble == null ? "" : ": " + trouble));
+  }
+
+  private static boolean isAccepted(JobReport report) {
+    return !BackupSpec.CONTINUOUS.includes(report.job())
+        || report.progress().checkpoint() != null
+        || report.job().state() == Job.State.PAUSED;
+  }
+
+  private static boolean isEnding(JobReport report) {
+    return report.job().end() != null || report.job().stopping() != null;
+  }
+
   @Override
   public List<String> notices(JobProgress progress) {
     return Objects.requireNonNull(progress.checkpointAs(JobResult.class)).notices();
@@ -119,7 +167,9 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
         requireOutsideSeries(spec);
       }
       if (spec.kind().equals(BackupSpec.RECURRING)) {
-        services.requireOwnSeries(place);
+        BackupRunner.requireOutsideBackups(services.root(spec), spec);
+        new Archive(place)
+            .requireOwn(services.view().current().state().getClusterId(), services::wasRestored);
       }
     } catch (IOException | BackupException e) {
       throw PartProblem.of(e).toSqlError();
@@ -182,6 +232,7 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
                 if (spec.everyMillis() > 0
                     && other.place().target().equals(spec.place().target())) {
                   requireNotStopping(job);
+                  requireCovered(job, other, spec);
                   if (!other.equals(spec)) {
                     JobStore.put(
                         transaction,
@@ -194,6 +245,16 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
             });
     services.jobs().runners().start(id);
     return id;
+  }
+
+  /// New settings must not end the backups of what a job has.
+  private static void requireCovered(Job job, BackupSpec running, BackupSpec wanted) {
+    if (!wanted.scope().covers(running.scope())) {
+      throw new SqlError(
+          SqlState.DUPLICATE_OBJECT,
+          "job %d backs up %s to that path; choose another path, or cancel the job"
+              .formatted(job.id(), running.scope().describe()));
+    }
   }
 
   private static void requireNotStopping(Job job) {
@@ -215,6 +276,7 @@ public final class BackupJobs implements JobRequest.Starter, AutoCloseable {
       BackupSpec spec = specify(request, submitter, true);
 
       int id = submit(spec, statement(request, spec), submitter, role == null ? 0 : role.id());
+      awaitAccepted(id, () -> false);
       return StartBackupJobResponse.newBuilder().setJob(id).build();
     } catch (SqlError e) {
       throw new HalcyonException(

@@ -14,6 +14,7 @@ import io.halcyon.backup.operation.JobResult;
 import io.halcyon.backup.operation.NewestBackup;
 import io.halcyon.backup.restore.RestoreRun;
 import io.halcyon.backup.restore.Selection;
+import io.halcyon.backup.series.ReadMarker;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.router.audit.AuditedJobs;
@@ -118,7 +119,8 @@ final class BackupRunner implements JobRunner<BackupSpec> {
   }
 
   /// A backup among the files of another could be taken for a part of it, and change its retention.
-  private static void requireOutsideBackups(BackupDirectory root, String path) throws IOException {
+  static void requireOutsideBackups(BackupDirectory root, BackupSpec spec) throws IOException {
+    String path = spec.place().path();
     BackupDirectory outer = root;
     for (String folder : path.isEmpty() ? new String[0] : path.split("/", -1)) {
       if (BackupClaim.isTaken(outer) || new Archive(outer).reserves(folder)) {
@@ -127,6 +129,9 @@ final class BackupRunner implements JobRunner<BackupSpec> {
                 .formatted(root.at(path).store().place(), outer.store().place()));
       }
       outer = outer.at(folder);
+    }
+    if (spec.mode() == BackupSpec.Mode.ROTATE && BackupClaim.isTaken(outer)) {
+      throw new BackupException(outer.store().place() + " holds a backup; choose another path");
     }
   }
 
@@ -137,7 +142,7 @@ final class BackupRunner implements JobRunner<BackupSpec> {
             RESULT,
             JobResult.class,
             () -> {
-              requireOutsideBackups(execution.root(), spec.place().path());
+              requireOutsideBackups(execution.root(), spec);
               BackupSummary backup = take(spec, execution, place);
               return new JobResult(backup.place(), backup, null, execution.bytesByRouter());
             });
@@ -180,13 +185,12 @@ final class BackupRunner implements JobRunner<BackupSpec> {
     BackupSpec spec = job.specification();
     Backups.Rotation rotation = rotation(spec, place);
     if (job.progress().checkpoint() == null) {
-      requireOutsideBackups(execution.root(), spec.place().path());
+      requireOutsideBackups(execution.root(), spec);
     }
     for (Duration retry = RETRY_MIN; ; ) {
       try {
         Duration wait = new Backups(execution, execution.cluster()).untilDue(rotation);
         if (wait.isZero()) {
-          services.requireOwnSeries(place);
           long at = HlcTimestamp.parse(takeAudited(job, execution, place).timestamp()).packed();
           execution.report(progress -> writing(progress, place).withHighWater(at));
           execution.reset();
@@ -215,6 +219,7 @@ final class BackupRunner implements JobRunner<BackupSpec> {
     try {
       BackupSummary backup = take(job.specification(), execution, place);
       attempt.end(AuditOutcome.SUCCEEDED);
+      backup.warnings().forEach(warning -> log.atWarn().addKeyValue("job", job.id()).log(warning));
       return backup;
     } catch (IOException | BackupException | HalcyonException e) {
       attempt.end(Outcomes.of(PartProblem.of(e).toSqlError()));
@@ -241,7 +246,7 @@ final class BackupRunner implements JobRunner<BackupSpec> {
     try (var backup =
         new ContinuousBackup(
             execution, execution.cluster(), new Archive(place), settings, new GapLog(job.id()))) {
-      requireOutsideBackups(execution.root(), spec.place().path());
+      requireOutsideBackups(execution.root(), spec);
       backup.open();
       execution.report(progress -> writing(progress, place));
       while (true) {
@@ -356,6 +361,7 @@ final class BackupRunner implements JobRunner<BackupSpec> {
   /// A destination that fails, or is no longer configured, must not keep the job's protection.
   private static void discardBackup(SharedExecution execution) throws InterruptedException {
     try {
+      ReadMarker.remove(execution);
       BackupRun.discard(execution);
     } catch (IOException | BackupException | SqlError e) {
       log.atWarn()

@@ -1,12 +1,9 @@
 package io.halcyon.router.backup;
 
-import io.halcyon.backup.BackupException;
 import io.halcyon.backup.format.BackupDirectory;
-import io.halcyon.backup.series.Series;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
-import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.router.admin.ClusterAdmin;
 import io.halcyon.router.audit.AuditTrail;
 import io.halcyon.router.bulk.BulkAccess;
@@ -53,20 +50,8 @@ public record BackupServices(
     return destinations.backups(spec.place().withPath(""));
   }
 
-  /// Keeps a cluster that was installed again after a disaster from adding its empty backups to the
-  /// series that it has yet to restore, and from expiring that series.
-  ///
-  /// @throws BackupException if the newest backup is another cluster's, and none was restored here
-  void requireOwnSeries(BackupDirectory place) throws IOException {
-    List<Series.Member> members = new Series(place).members();
-    ClusterState state = view.current().state();
-    if (!members.isEmpty()
-        && !members.getLast().manifest().clusterId().equals(state.getClusterId())
-        && state.getHistory().getStartTimestamp() == 0) {
-      throw new BackupException(
-          "the newest backup in %s is of another cluster; restore it first, or choose another path"
-              .formatted(place.store().place()));
-    }
+  boolean wasRestored() {
+    return view.current().state().getHistory().getStartTimestamp() != 0;
   }
 
   Duration lease() {

@@ -1,8 +1,10 @@
 package io.halcyon.router.backup;
 
 import io.halcyon.backup.KeyRange;
+import io.halcyon.backup.series.Scope;
 import io.halcyon.router.destination.DestinationPath;
 import io.halcyon.sql.catalog.store.JobKind;
+import io.halcyon.sql.lexer.QuotedName;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +66,11 @@ public record BackupSpec(
       case CONTINUOUS -> CONTINUOUS;
       case RESTORE -> RESTORE;
     };
+  }
+
+  Scope scope() {
+    return new Scope(
+        range(), database.isEmpty() ? "" : QuotedName.joined(QuotedName.parts(database)));
   }
 
   KeyRange range() {

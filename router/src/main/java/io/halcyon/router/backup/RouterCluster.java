@@ -126,6 +126,11 @@ final class RouterCluster implements Loads, BackupRegistry {
     change(HistoryChange.newBuilder().setBackup(backup));
   }
 
+  @Override
+  public boolean wasRestored() {
+    return services.wasRestored();
+  }
+
   /// The cluster state is no part of a transaction, so the fence is checked just before.
   private void change(HistoryChange.Builder change) {
     var _ =

@@ -65,6 +65,7 @@ public final class LeasedKeys {
   /// Collects the records of {@link #RANGE}. A key's last record counts. Not thread-safe.
   public static final class Builder {
     private final Map<Long, Long> deadlines = new HashMap<>();
+    private final Map<Long, Long> renewals = new HashMap<>();
     private final Map<ByteBuffer, Attachment> attachments = new HashMap<>();
 
     public void add(RecordReader record) {
@@ -72,6 +73,7 @@ public final class LeasedKeys {
       long lease = ByteBuffer.wrap(key).getLong(StoredKey.SQL_PREFIX_BYTES);
       if (StoredKey.indexNumber(key) == LEASES) {
         deadlines.compute(lease, (_, _) -> record.isDeletion() ? null : deadline(record));
+        renewals.put(lease, record.timestamp());
       } else if (record.isDeletion()) {
         attachments.remove(ByteBuffer.wrap(key));
       } else {
@@ -86,6 +88,16 @@ public final class LeasedKeys {
       } catch (InvalidProtocolBufferException e) {
         throw new BackupException("the record of a lease is malformed: " + e.getMessage());
       }
+    }
+
+    /// Returns whether the deadline of a pair may have moved since a timestamp, although the pair
+    /// has not been written.
+    public boolean hasRenewed(KeyRange range, long since) {
+      return attachments.values().stream()
+          .filter(each -> range.meets(each.version().key().array(), each.version().key().array()))
+          .anyMatch(each ->
+              each.version().timestamp() <= since
+                  && renewals.getOrDefault(each.lease(), 0L) > since);
     }
 
     /// @throws BackupException if a key is attached to a lease that has no record

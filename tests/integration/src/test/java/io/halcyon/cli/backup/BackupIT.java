@@ -138,6 +138,15 @@ class BackupIT {
       client.put("leased/later", "x", leased);
       backups.add(backedUp("leased-incremental", base));
       backups.add(backedUp("leased-prefix", "--prefix=leased/"));
+
+      base = "--incremental-from=" + backups.getLast();
+      Path unchanged = backedUp("leased-unchanged", "--prefix=leased/", base);
+      assertThat(client.leases().keepAlive(lease.id())).isTrue();
+      Path renewed = backedUp("leased-renewed", "--prefix=leased/", base);
+      assertThat(halcyon("backup", "verify", unchanged.toString()).out()).contains("2 backups");
+      assertThat(halcyon("backup", "verify", renewed.toString()).out())
+          .as("the base has an earlier deadline")
+          .contains("3 records of 1 backup");
     }
     for (Path backup : backups) {
       Run restored = restore(cluster, backup, "--prefix=leased/", "--overwrite");

@@ -326,7 +326,7 @@ class BackupJobsIT {
   }
 
   @Test
-  void aRecurringJobRefusesTheSeriesOfAnotherCluster() throws Exception {
+  void theSeriesOfAnotherClusterIsRefused() throws Exception {
     try (Stores stores = new Stores()) {
       var other = new BackupDirectory(stores.at(vault.resolve("lost/monday").toString()), null);
       KeyRange all = KeyRange.ALL;
@@ -346,8 +346,74 @@ class BackupJobsIT {
                   null)));
     }
 
-    assertThat(command("backup rotate --destination=vault --in=lost --every=1d").err())
-        .contains("restore it first");
+    for (String words :
+        List.of(
+            "rotate --destination=vault --in=lost --every=1d",
+            "rotate --destination=vault --in=lost",
+            "rotate --in=" + vault.resolve("lost"),
+            "continuous --destination=vault --in=lost",
+            "continuous --rounds=1 --in=" + vault.resolve("lost"))) {
+      assertThat(command("backup " + words).err()).as(words).contains("restore it first");
+    }
+    assertThat(StrictFiles.list(vault.resolve("lost"))).hasSize(1);
+  }
+
+  @Test
+  void aStatementFailsIfItsEndlessJobCannotUseThePath() throws Exception {
+    cluster.sql("BACKUP TO vault 'taken' WITH (prefix = 'none/')", "CREATE DATABASE one");
+    String id = cluster.sql("BACKUP DATABASE one TO vault 'one' WITH (every = '1h')");
+
+    for (String statement :
+        List.of(
+            "BACKUP CONTINUOUSLY TO vault 'taken'",
+            "BACKUP CONTINUOUSLY TO vault 'taken/below'",
+            "BACKUP TO vault 'taken' WITH (every = '1h')",
+            "BACKUP TO vault 'taken/below' WITH (every = '1h')")) {
+      Jdbc.failsWith("55000", () -> cluster.sql(statement));
+    }
+    for (String statement :
+        List.of(
+            "BACKUP DATABASE halcyon TO vault 'one' WITH (every = '1h')",
+            "BACKUP TO vault 'one' WITH (every = '1h', prefix = 'none/')")) {
+      Jdbc.failsWith("42710", () -> cluster.sql(statement));
+    }
+    Files.createFile(vault.resolve("file"));
+    Jdbc.failsWith("58030", () -> cluster.sql("BACKUP CONTINUOUSLY TO vault 'file'"));
+
+    assertThat(succeeds("backup rotate --destination=vault --in=one --every=2h --database=ONE"))
+        .contains(id);
+    cluster.sql("CANCEL JOB " + id);
+    cluster.await(id, "canceled");
+    cluster.sql("DROP DATABASE one");
+  }
+
+  @Test
+  void aPausedRestoreKeepsItsBackupFromJobsAndCommandsUntilItEnds() throws Exception {
+    String rotate = "BACKUP TO vault 'read' WITH (rotate, full_every = '1ms', keep = '1ms')";
+    cluster.sql(rotate);
+    Path first = StrictFiles.list(vault.resolve("read")).getFirst();
+    String id =
+        cluster.sql(
+            "RESTORE TABLE big FROM vault 'read' WITH (newest, new_name = 'never', %s)"
+                .formatted(SLOWLY));
+    cluster.awaitThat(id, "bytes_done > 0");
+    cluster.sql("PAUSE JOB " + id);
+
+    awaitAnotherFolderName();
+    assertThat(command("backup rotate --keep=1ms --full-every=1ms --in=" + first.getParent()).err())
+        .contains(first + " stays while");
+    assertThat(first.resolve("MANIFEST.json")).exists();
+
+    cluster.sql("CANCEL JOB " + id);
+    cluster.await(id, "canceled");
+    awaitAnotherFolderName();
+    cluster.sql(rotate);
+    assertThat(first).doesNotExist();
+  }
+
+  private static void awaitAnotherFolderName() throws Exception {
+    long second = HlcTimestamp.millisOf(cluster.now()) / 1_000;
+    Eventually.holds("another second", () -> HlcTimestamp.millisOf(cluster.now()) / 1_000 > second);
   }
 
   @Test

@@ -6,17 +6,26 @@ import io.halcyon.backup.BackupException;
 import io.halcyon.backup.format.BackupClaim;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.Segment;
+import io.halcyon.backup.series.Retention;
 import io.halcyon.backup.series.Series;
 import io.halcyon.backup.store.Store;
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.runtime.Lists;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A location that holds a continuous backup.
 ///
@@ -30,6 +39,7 @@ import java.util.stream.Stream;
 /// Backups and segments are immutable, and their names encode the timestamps that they cover. There
 /// is therefore no index that a crash or a second writer could corrupt. Thread-safe.
 public record Archive(BackupDirectory place) {
+  private static final Logger log = LoggerFactory.getLogger(Archive.class);
   private static final String MARKER = "CONTINUOUS";
   private static final String FULL = "full";
   private static final Pattern FULL_NAME = Pattern.compile(".*/([0-7][0-9a-f]{15})");
@@ -101,8 +111,19 @@ public record Archive(BackupDirectory place) {
   /// @throws BackupException if there are full backups and none can be read, for example with a
   ///   wrong key
   public Timeline timeline() throws IOException {
-    List<Timeline.Full> fulls = new ArrayList<>();
     List<String> unreadable = new ArrayList<>();
+    List<Timeline.Full> fulls = fulls(unreadable::add);
+    if (fulls.isEmpty() && !unreadable.isEmpty()) {
+      throw new BackupException(unreadable.getLast());
+    }
+    return new Timeline(this, fulls, segments(Segment::file), unreadable);
+  }
+
+  /// Returns the finished full backups, oldest first.
+  ///
+  /// @param unreadable gets an error message for each that is left out
+  private List<Timeline.Full> fulls(Consumer<String> unreadable) throws IOException {
+    List<Timeline.Full> fulls = new ArrayList<>();
     for (long timestamp : fullTimestamps()) {
       BackupDirectory folder = full(timestamp);
       try {
@@ -110,13 +131,46 @@ public record Archive(BackupDirectory place) {
           fulls.add(new Timeline.Full(folder, folder.manifest()));
         }
       } catch (BackupException e) {
-        unreadable.add(String.valueOf(e.getMessage()));
+        unreadable.accept(String.valueOf(e.getMessage()));
       }
     }
-    if (fulls.isEmpty() && !unreadable.isEmpty()) {
-      throw new BackupException(unreadable.getLast());
+    return fulls;
+  }
+
+  private List<Series.Member> members() throws IOException {
+    List<Series.Member> members = new ArrayList<>();
+    Consumer<String> unreadable =
+        problem ->
+            log.atWarn()
+                .addKeyValue("problem", problem)
+                .log("a full backup cannot be read; it stays until it is removed");
+    for (Timeline.Full full : fulls(unreadable)) {
+      members.add(new Series.Member(full.directory(), full.manifest(), !full.directory().isKept()));
     }
-    return new Timeline(this, fulls, segments(Segment::file), unreadable);
+    return members;
+  }
+
+  /// Keeps a cluster that was installed again after a disaster from making its empty backup the
+  /// newest in the location that it has yet to restore. Rotated backups there count too.
+  ///
+  /// @param restored whether the backup of another cluster has been restored into this one
+  /// @throws BackupException if the newest backup is another cluster's, and this one has neither
+  ///   been restored nor used the location before
+  public void requireOwn(String cluster, BooleanSupplier restored) throws IOException {
+    List<Series.Member> all = new ArrayList<>(new Series(place).members());
+    if (exists()) {
+      all.addAll(members());
+    }
+    all.sort(Comparator.comparingLong(Series.Member::timestamp));
+    Predicate<Series.Member> own = member -> member.manifest().clusterId().equals(cluster);
+    if (!all.isEmpty()
+        && !own.test(all.getLast())
+        && !Lists.any(all, own.and(Series.Member::rotated))
+        && !restored.getAsBoolean()) {
+      throw new BackupException(
+          "the newest backup in %s is of another cluster; restore it first, or choose another path"
+              .formatted(name()));
+    }
   }
 
   /// Returns the segments that change the SQL catalog.
@@ -145,21 +199,27 @@ public record Archive(BackupDirectory place) {
     }
   }
 
-  /// Deletes the files that no restore to `limit` or later needs. A damaged full backup does not
-  /// supersede an older one.
-  void expire(long limit) throws IOException {
-    long needed =
-        timeline().withoutDamage().fulls().stream()
-            .mapToLong(Timeline.Full::timestamp)
-            .filter(each -> each <= limit)
-            .max()
-            .orElse(0);
+  /// Deletes the full backups that {@link Retention} lets go, and the log before the oldest one
+  /// that stays.
+  ///
+  /// @param limit the oldest timestamp that must stay restorable
+  void expire(long limit, long now) throws IOException {
     // Delete full backups first, because a full backup without its log would look like a gap.
-    for (long timestamp : fullTimestamps()) {
-      if (timestamp < needed) {
-        full(timestamp).delete();
+    Retention.Outcome outcome =
+        new Retention(limit, Instant.ofEpochMilli(HlcTimestamp.millisOf(now)), true)
+            .apply(members(), Instant.MIN);
+    outcome.warnings().forEach(log::warn);
+    // Without an intact backup at the limit, an unreadable one may be repaired and need its log.
+    for (Series.Member full : outcome.remaining()) {
+      if (full.timestamp() <= limit && full.directory().damage(full.manifest()).isEmpty()) {
+        deleteBefore(outcome.remaining().getFirst().timestamp());
+        return;
       }
     }
+  }
+
+  private void deleteBefore(long needed) throws IOException {
+    deleteUnfinished(needed);
     for (String file : log().store().files()) {
       Segment segment = Segment.of(file);
       if (segment != null && segment.until() <= needed) {

@@ -80,6 +80,9 @@ public final class ContinuousBackup implements AutoCloseable {
     BeginExportResponse now = cluster.begin(BeginExportRequest.getDefaultInstance());
     new TokenExports(cluster).awaitResolved(now);
     clusterId = now.getClusterId();
+    if (!archive.exists()) {
+      archive.requireOwn(clusterId, registry::wasRestored);
+    }
     archive.create();
     lease.acquire();
     Timeline timeline = archive.timeline();

@@ -117,10 +117,10 @@ final class FullBackups implements AutoCloseable {
       running =
           thread.submit(() -> {
             // Also expire before the backup, to free space on a full disk.
-            archive.expire(minus(head, retention.keep()));
+            archive.expire(minus(head, retention.keep()), head);
             if (due || execution.recall(BEGUN, Long.class) != null) {
               var _ = take(head, _ -> {});
-              archive.expire(minus(head, retention.keep()));
+              archive.expire(minus(head, retention.keep()), head);
             }
             oldest = archive.oldest();
             return true;

@@ -193,7 +193,11 @@ public final class BackupRun {
     Manifest.Database database = database(now);
     check(now, base, database);
     // A backup of all keys has the leases' own records, which a restore applies.
-    LeasedKeys leased = request.range().hasSql() ? LeasedKeys.NONE : leasedKeys(now);
+    LeasedKeys.Builder leases = request.range().hasSql() ? new LeasedKeys.Builder() : leases(now);
+    if (base != null && leases.hasRenewed(request.range(), base.timestamp())) {
+      // An incremental backup would leave such a pair with the base's deadline.
+      base = null;
+    }
     KeyRange range = database == null ? request.range() : KeyRange.SQL;
     var manifest =
         new Manifest(
@@ -219,7 +223,7 @@ public final class BackupRun {
             Randomness.identity(),
             now.getAtTimestamp(),
             ranges,
-            leased,
+            leases.build(),
             fileBytes));
   }
 
@@ -255,7 +259,8 @@ public final class BackupRun {
     return ranges;
   }
 
-  private LeasedKeys leasedKeys(BeginExportResponse now) throws IOException, InterruptedException {
+  private LeasedKeys.Builder leases(BeginExportResponse now)
+      throws IOException, InterruptedException {
     var leased = new LeasedKeys.Builder();
     new TokenExports(execution.cluster())
         .forEachPage(
@@ -270,7 +275,7 @@ public final class BackupRun {
                 }
               }
             });
-    return leased.build();
+    return leased;
   }
 
   private BeginExportResponse begin(long at, String database) {

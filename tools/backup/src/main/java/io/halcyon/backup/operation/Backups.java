@@ -1,5 +1,6 @@
 package io.halcyon.backup.operation;
 
+import io.halcyon.backup.BackupException;
 import io.halcyon.backup.KeyRange;
 import io.halcyon.backup.continuous.Archive;
 import io.halcyon.backup.create.BackupRun;
@@ -8,12 +9,17 @@ import io.halcyon.backup.format.Manifest;
 import io.halcyon.backup.parts.Execution;
 import io.halcyon.backup.rpc.BackupRegistry;
 import io.halcyon.backup.rpc.Exports;
+import io.halcyon.backup.series.ReadMarker;
+import io.halcyon.backup.series.Retention;
+import io.halcyon.backup.series.Scope;
 import io.halcyon.backup.series.Series;
 import io.halcyon.backup.series.SeriesFolders;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.proto.v1.BeginExportRequest;
+import io.halcyon.proto.v1.BeginExportResponse;
 import io.halcyon.proto.v1.RecordBackupRequest;
 import java.io.IOException;
 import java.time.Duration;
@@ -60,6 +66,20 @@ public final class Backups {
   /// @param schedule the name of the protection for the next incremental backup; empty for none
   public BackupSummary create(BackupRun.Request request, String schedule)
       throws IOException, InterruptedException {
+    BackupDirectory base = request.base();
+    if (base == null) {
+      return takeManual(request, schedule);
+    }
+    if (SeriesFolders.isNamedLikeContinuous(base) && new Archive(base.at("../..")).exists()) {
+      throw new BackupException(
+          base.store().place()
+              + " belongs to a continuous backup, which will delete it; take a full backup");
+    }
+    return ReadMarker.during(execution, base, now(), () -> takeManual(request, schedule));
+  }
+
+  private BackupSummary takeManual(BackupRun.Request request, String schedule)
+      throws IOException, InterruptedException {
     BackupDirectory target = request.to();
     Manifest manifest = new BackupRun(execution, request).run();
     SeriesFolders.keepManual(target);
@@ -98,15 +118,20 @@ public final class Backups {
       }
       warnings.add("taking a full backup, because " + e.getMessage());
       BackupRun.discard(execution);
+      ReadMarker.remove(execution);
       execution.reset();
       next = new Next(next.location(), null);
       execution.remember(NEXT, next);
       manifest = take(next, rotation);
     }
     protect(rotation.place().store().place(), manifest);
-    List<String> deleted = series.expire(rotation.keep(), now());
+    // By the cluster's time, so that a wrong local clock cannot cause deletions.
+    Instant taken = Instant.ofEpochMilli(HlcTimestamp.millisOf(manifest.timestamp()));
+    Retention.Outcome expiry = series.expire(rotation.keep(), taken);
+    warnings.addAll(expiry.warnings());
     record(rotation.place(), manifest, new Archive(rotation.place()).oldest(), rotation.every());
-    return BackupSummary.of(execution.root().at(next.location()), manifest, deleted, warnings);
+    return BackupSummary.of(
+        execution.root().at(next.location()), manifest, expiry.deleted(), warnings);
   }
 
   /// Returns how long it is until a recurring series needs its next backup; zero if it does now, or
@@ -115,22 +140,32 @@ public final class Backups {
     if (execution.recall(NEXT, Next.class) != null) {
       return Duration.ZERO;
     }
-    String cluster = clusterId();
+    BeginExportResponse cluster = describe(rotation);
     return new Series(rotation.place())
         .members().stream()
-            .filter(member -> member.rotated() && member.manifest().clusterId().equals(cluster))
+            .filter(member -> member.isOf(cluster.getClusterId(), scope(rotation, cluster)))
             .map(member -> Duration.between(now(), member.time().plus(rotation.every())))
             .reduce(Duration.ZERO, BinaryOperator.maxBy(Comparator.naturalOrder()));
   }
 
   private Next next(Series series, Rotation rotation) throws IOException {
-    BackupDirectory base = Series.base(series.members(), clusterId(), rotation.fullEvery(), now());
+    BeginExportResponse cluster = describe(rotation);
+    new Archive(rotation.place()).requireOwn(cluster.getClusterId(), registry::wasRestored);
+    BackupDirectory base =
+        series.base(cluster.getClusterId(), scope(rotation, cluster), rotation.fullEvery(), now());
     return new Next(
         execution.locate(series.next(now())), base == null ? null : execution.locate(base));
   }
 
-  private String clusterId() {
-    return execution.cluster().begin(BeginExportRequest.getDefaultInstance()).getClusterId();
+  private BeginExportResponse describe(Rotation rotation) {
+    return execution
+        .cluster()
+        .begin(BeginExportRequest.newBuilder().setDatabase(rotation.database()).build());
+  }
+
+  /// The cluster spells a database's name as manifests do.
+  private static Scope scope(Rotation rotation, BeginExportResponse cluster) {
+    return new Scope(rotation.range(), cluster.getDatabase().getName());
   }
 
   private Manifest take(Next next, Rotation rotation) throws IOException, InterruptedException {
@@ -143,7 +178,8 @@ public final class Backups {
             base == null ? null : root.at(base),
             rotation.range(),
             rotation.database());
-    return new BackupRun(execution, request).run();
+    BackupRun run = new BackupRun(execution, request);
+    return base == null ? run.run() : ReadMarker.during(execution, root.at(base), now(), run::run);
   }
 
   private static Instant now() {

@@ -24,9 +24,15 @@ public final class NewestBackup {
       return place;
     }
     Timeline timeline = archive.timeline();
-    return timeline.fulls().isEmpty()
-            || timeline.latest() < members.getLast().manifest().timestamp()
-        ? series.newest()
-        : place;
+    if (timeline.fulls().isEmpty()) {
+      return series.newest();
+    }
+    if (timeline.latest() >= members.getLast().timestamp()) {
+      return place;
+    }
+    Timeline.Full full = timeline.fulls().getLast();
+    Series.requireCovers(
+        members.getLast(), new Series.Member(full.directory(), full.manifest(), true));
+    return series.newest();
   }
 }

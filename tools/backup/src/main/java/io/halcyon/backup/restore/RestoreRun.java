@@ -10,8 +10,11 @@ import io.halcyon.backup.format.Manifest;
 import io.halcyon.backup.parts.Execution;
 import io.halcyon.backup.parts.TokenExports;
 import io.halcyon.backup.rpc.Loads;
+import io.halcyon.backup.series.ReadMarker;
+import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.proto.v1.BeginExportRequest;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -82,8 +85,16 @@ public final class RestoreRun {
 
   /// @param publishing gets the result just before the tables appear
   public Result run(Consumer<Result> publishing) throws IOException, InterruptedException {
-    RestorePoint point =
-        execution.once("restore", RestorePoint.Stored.class, this::choose).open(execution.root());
+    RestorePoint.Stored chosen = execution.once("restore", RestorePoint.Stored.class, this::choose);
+    return ReadMarker.during(
+        execution,
+        execution.root().at(chosen.backup()),
+        Instant.ofEpochMilli(SystemClock.INSTANCE.millis()),
+        () -> restore(chosen.open(execution.root()), publishing));
+  }
+
+  private Result restore(RestorePoint point, Consumer<Result> publishing)
+      throws IOException, InterruptedException {
     Manifest newest = point.chain().newest();
     KeyRange pairs = pairs(newest);
     LeasedKeys leased =

@@ -16,6 +16,7 @@ import io.halcyon.proto.v1.FinishTablesRequest;
 import io.halcyon.proto.v1.GetBackupJobRequest;
 import io.halcyon.proto.v1.GetBackupJobResponse;
 import io.halcyon.proto.v1.GetClusterRequest;
+import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.HistoryGrpc;
 import io.halcyon.proto.v1.KeepTablesRequest;
 import io.halcyon.proto.v1.ProtectHistoryRequest;
@@ -118,6 +119,15 @@ public final class BackupConnection implements Loads, BackupRegistry, AutoClosea
   @Override
   public void record(RecordBackupRequest request) {
     var _ = call(HistoryGrpc::newBlockingStub, stub -> stub.recordBackup(request));
+  }
+
+  @Override
+  public boolean wasRestored() {
+    GetClusterResponse cluster =
+        call(
+            AdminGrpc::newBlockingStub,
+            stub -> stub.getCluster(GetClusterRequest.getDefaultInstance()));
+    return cluster.getState().getHistory().getStartTimestamp() != 0;
   }
 
   private <T> T call(Function<BackupGrpc.BackupBlockingStub, T> call) {

@@ -17,4 +17,7 @@ public interface BackupRegistry {
 
   /// Records the oldest and newest backup timestamps in a location.
   void record(RecordBackupRequest backup);
+
+  /// Returns whether a whole backup of another cluster has been restored into this one.
+  boolean wasRestored();
 }

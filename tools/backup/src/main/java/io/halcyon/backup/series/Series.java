@@ -11,12 +11,9 @@ import java.nio.file.AccessDeniedException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,13 +30,26 @@ public final class Series {
 
   /// A finished backup.
   ///
-  /// @param rotated whether rotation created it
+  /// @param rotated whether a rotation or a continuous backup created it, and may delete it
   public record Member(BackupDirectory directory, Manifest manifest, boolean rotated) {
     public Instant time() {
       return Instant.ofEpochMilli(HlcTimestamp.millisOf(manifest.timestamp()));
     }
 
-    private String place() {
+    public long timestamp() {
+      return manifest.timestamp();
+    }
+
+    Scope scope() {
+      return Scope.of(manifest);
+    }
+
+    /// Returns whether a rotation of this cluster and scope created the backup.
+    public boolean isOf(String cluster, Scope scope) {
+      return rotated && manifest.clusterId().equals(cluster) && scope().isSame(scope);
+    }
+
+    String place() {
       return directory.store().place();
     }
   }
@@ -93,7 +103,7 @@ public final class Series {
         found.unreadable().add(new Unreadable(e.getFile() + ": permission denied", Instant.MAX));
       }
     }
-    found.members().sort(Comparator.comparingLong(member -> member.manifest().timestamp()));
+    found.members().sort(Comparator.comparingLong(Member::timestamp));
     return found;
   }
 
@@ -108,7 +118,8 @@ public final class Series {
 
   /// Returns the finished backup with the latest timestamp, rotated or not.
   ///
-  /// @throws BackupException if there is none, or an unreadable backup may be newer
+  /// @throws BackupException if there is none, an unreadable backup may be newer, or the newest
+  ///   lacks the scope of another
   public BackupDirectory newest() throws IOException {
     Contents contents = contents();
     if (contents.members().isEmpty()) {
@@ -119,11 +130,8 @@ public final class Series {
               .orElse("there is no finished backup in " + place.store().place()));
     }
     Member newest = contents.members().getLast();
-    Manifest.Database only = newest.manifest().database();
-    if (only != null && Lists.any(contents.members(), other -> !other.manifest().partial())) {
-      throw new BackupException(
-          "the newest backup, %s, has only the database %s. Name the backup to use, and leave out --newest"
-              .formatted(newest.place(), only.name()));
+    for (Member other : contents.members()) {
+      requireCovers(newest, other);
     }
     for (Unreadable other : contents.unreadable()) {
       if (other.mayFollow(newest)) {
@@ -137,76 +145,45 @@ public final class Series {
     return newest.directory();
   }
 
+  /// @throws BackupException if a restore of the newest backup would leave out what another has
+  public static void requireCovers(Member newest, Member other) {
+    if (!newest.scope().covers(other.scope())) {
+      throw new BackupException(
+          ("the newest backup, %s, has only %s, and %s has other data. Name the backup to use, and"
+                  + " leave out --newest")
+              .formatted(newest.place(), newest.scope().describe(), other.place()));
+    }
+  }
+
   /// Returns the base of the next backup; null if that must be a full backup.
   ///
-  /// @param members oldest first
   /// @param cluster the id of the cluster that is backed up
   /// @param fullEvery the age at which a full backup is followed by another
-  public static @Nullable BackupDirectory base(
-      List<Member> members, String cluster, Duration fullEvery, Instant now) {
-    List<Member> rotated = members.stream().filter(Member::rotated).toList();
-    if (rotated.isEmpty()) {
-      return null;
-    }
-    Member newest = rotated.getLast();
-    Member first = first(newest, byPlace(members));
-    boolean continues =
-        first.manifest().base() == null
-            && newest.manifest().clusterId().equals(cluster)
-            && first.time().plus(fullEvery).isAfter(now);
-    return continues ? newest.directory() : null;
+  public @Nullable BackupDirectory base(
+      String cluster, Scope scope, Duration fullEvery, Instant now) throws IOException {
+    List<Member> members = members();
+    List<Member> own = Lists.filter(members, member -> member.isOf(cluster, scope));
+    Member full = own.isEmpty() ? null : new Chains(members).fullBackupOf(own.getLast());
+    return full != null && full.time().plus(fullEvery).isAfter(now)
+        ? own.getLast().directory()
+        : null;
   }
 
-  private static Map<String, Member> byPlace(List<Member> members) {
-    Map<String, Member> byPlace = new HashMap<>();
-    members.forEach(member -> byPlace.put(member.place(), member));
-    return byPlace;
-  }
-
-  /// Follows a chain back as a restore would, and returns its first backup: an incremental one if
-  /// the chain is broken.
-  private static Member first(Member member, Map<String, Member> byPlace) {
-    Member link = member;
-    for (Manifest.Base base = link.manifest().base(); base != null; base = link.manifest().base()) {
-      Member earlier = byPlace.get(link.directory().store().at(base.location()).place());
-      if (earlier == null
-          || !earlier.manifest().id().equals(base.id())
-          || earlier.manifest().timestamp() >= link.manifest().timestamp()) {
-        break;
-      }
-      link = earlier;
-    }
-    return link;
-  }
-
-  /// Deletes the rotated backups of each chain whose latest one is older than `keep`, except the
-  /// newest chain and whatever a remaining backup needs. Also deletes rotated backups that were
-  /// interrupted days ago.
-  ///
-  /// @return the places of the deleted backups
-  public List<String> expire(Duration keep, Instant now) throws IOException {
+  /// Deletes the backups that {@link Retention} lets go, and rotated ones that were interrupted
+  /// days ago.
+  public Retention.Outcome expire(Duration keep, Instant now) throws IOException {
     Contents contents = contents();
+    Instant neededBefore = Instant.MIN;
     for (Unreadable other : contents.unreadable()) {
       log.atWarn()
           .addKeyValue("problem", other.problem())
           .log("a backup cannot be read; it and all older backups stay until it is removed");
+      neededBefore = Collections.max(List.of(neededBefore, other.latest()));
     }
-    Set<String> expired = expired(contents.members(), now.minus(keep));
-    // By id, not by place: a base that was moved can be moved back.
-    Set<String> needed = new HashSet<>();
-    List<String> deleted = new ArrayList<>();
-    // Newest first: a backup is deleted before its base, so the rest of a chain stays restorable.
-    for (Member member : contents.members().reversed()) {
-      Manifest.Base base = member.manifest().base();
-      if (expired.contains(member.place())
-          && !needed.contains(member.manifest().id())
-          && contents.unreadable().stream().noneMatch(other -> other.mayFollow(member))) {
-        member.directory().delete();
-        deleted.add(member.place());
-      } else if (base != null) {
-        needed.add(base.id());
-      }
-    }
+    long limit = HlcTimestamp.packMillis(Math.max(0, now.minus(keep).toEpochMilli()));
+    Retention.Outcome outcome =
+        new Retention(limit, now, false).apply(contents.members(), neededBefore);
+    List<String> deleted = new ArrayList<>(outcome.deleted());
     for (BackupDirectory folder : contents.unfinished()) {
       Instant started = SeriesFolders.started(folder);
       if (started != null
@@ -216,25 +193,6 @@ public final class Series {
         deleted.add(folder.store().place());
       }
     }
-    return deleted;
-  }
-
-  /// Returns the places of the rotated backups whose chains, other than the newest, end before
-  /// `limit`.
-  private static Set<String> expired(List<Member> members, Instant limit) {
-    Map<String, Member> byPlace = byPlace(members);
-    Set<String> keptChains = new HashSet<>();
-    Set<String> expired = new HashSet<>();
-    for (Member member : members.reversed()) {
-      if (member.rotated()) {
-        String chain = first(member, byPlace).place();
-        if (keptChains.isEmpty() || !member.time().isBefore(limit)) {
-          keptChains.add(chain);
-        } else if (!keptChains.contains(chain)) {
-          expired.add(member.place());
-        }
-      }
-    }
-    return expired;
+    return new Retention.Outcome(deleted, outcome.remaining(), outcome.warnings());
   }
 }

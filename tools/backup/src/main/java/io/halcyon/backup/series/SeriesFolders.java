@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Stateless.
 public final class SeriesFolders {
-  /// An upper bound on the duration of a backup.
-  static final Duration BACKUP_TIME_MAX = Duration.ofDays(2);
+  /// An upper bound on the duration of a backup. A job may be paused for three days.
+  static final Duration BACKUP_TIME_MAX = Duration.ofDays(4);
 
   /// How far a clock may have been set back during a backup.
   private static final Duration CLOCK_STEP_MAX = Duration.ofHours(1);
@@ -42,6 +42,11 @@ public final class SeriesFolders {
   /// Returns whether a folder has a name that a rotation could have given it.
   public static boolean isNamedLikeRotated(BackupDirectory folder) {
     return named(folder) != null;
+  }
+
+  /// Returns whether a folder has the path of a continuous backup's full backup.
+  public static boolean isNamedLikeContinuous(BackupDirectory folder) {
+    return folder.store().place().matches(".*/full/[0-9a-f]{16}");
   }
 
   private static @Nullable Instant named(BackupDirectory folder) {

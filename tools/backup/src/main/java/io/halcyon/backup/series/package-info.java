@@ -1,5 +1,5 @@
-/// A series of backups in one location: chooses the base of the next backup, and expires old ones.
-/// Start with {@link io.halcyon.backup.series.Series}.
+/// A series of backups in one location: chooses the base of the next backup, and has the rule by
+/// which old backups expire. Start with {@link io.halcyon.backup.series.Series}.
 @NullMarked
 package io.halcyon.backup.series;
 

@@ -267,7 +267,7 @@ class ContinuousBackupTest implements ContinuousBackup.Listener {
     run(cluster, 4);
     truncateAFileOf(fulls.getLast());
 
-    archive().expire(cluster.now);
+    archive().expire(cluster.now, cluster.now);
     assertThat(fulls).hasSize(2);
     assertRestores(cluster, fulls.getFirst().timestamp(), cluster.now);
 

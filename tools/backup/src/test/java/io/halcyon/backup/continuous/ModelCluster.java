@@ -145,6 +145,11 @@ final class ModelCluster implements Exports, BackupRegistry {
   }
 
   @Override
+  public boolean wasRestored() {
+    return false;
+  }
+
+  @Override
   public void record(RecordBackupRequest backup) {
     recordedOldest = backup.getOldestTimestamp();
   }

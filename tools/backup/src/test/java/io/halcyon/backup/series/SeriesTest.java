@@ -3,7 +3,9 @@ package io.halcyon.backup.series;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.backup.KeyRange;
 import io.halcyon.backup.format.BackupDirectory;
+import io.halcyon.backup.format.DataFile;
 import io.halcyon.backup.format.Manifest;
 import io.halcyon.backup.store.Store;
 import io.halcyon.backup.store.Stores;
@@ -25,9 +27,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SeriesTest {
   private static final Instant START = Instant.parse("2026-01-01T03:00:00Z");
   private static final Duration WEEK = Duration.ofDays(7);
+  private static final DataFile FILE =
+      new DataFile("s1.records", 1, 1, 1, 1, 0, new byte[] {1}, new byte[] {1}, "0".repeat(64));
 
   private Path place = Path.of("");
   private Series series = new Series(directory(place));
+  private String cluster = "cluster";
+  private KeyRange range = KeyRange.ALL;
+  private Manifest.@Nullable Database database;
 
   @BeforeEach
   void place(@TempDir Path directory) {
@@ -47,7 +54,7 @@ class SeriesTest {
 
   /// Takes the next backup as `halcyon backup rotate` does; returns whether it is a full one.
   private boolean take(int day) throws IOException {
-    BackupDirectory base = Series.base(series.members(), "cluster", WEEK, day(day));
+    BackupDirectory base = series.base(cluster, scope(), WEEK, day(day));
     finish(series.next(day(day)), "day" + day, day(day), base);
     return base == null;
   }
@@ -60,8 +67,7 @@ class SeriesTest {
     return target;
   }
 
-  private static void finish(
-      BackupDirectory target, String id, Instant at, @Nullable BackupDirectory base)
+  private void finish(BackupDirectory target, String id, Instant at, @Nullable BackupDirectory base)
       throws IOException {
     Manifest.@Nullable Base added = null;
     if (base != null) {
@@ -70,20 +76,21 @@ class SeriesTest {
           new Manifest.Base(
               manifest.id(), target.store().locate(base.store()), manifest.timestamp());
     }
+    target.store().write("data/" + FILE.name(), new byte[1]);
     target.finish(
         target.encode(
             new Manifest(
                 Manifest.FORMAT,
                 id,
-                "cluster",
+                cluster,
                 at.toString(),
                 HlcTimestamp.packMillis(at.toEpochMilli()),
                 added,
-                new byte[] {1},
-                new byte[] {3},
+                range.start(),
+                range.end(),
                 1,
-                List.of(),
-                null)));
+                List.of(FILE),
+                database)));
   }
 
   private Path file(String name) throws IOException {
@@ -96,6 +103,19 @@ class SeriesTest {
     backup.store().remove("MANIFEST.json.sha256");
   }
 
+  private List<String> expire(Duration keep, Instant now) throws IOException {
+    return series.expire(keep, now).deleted();
+  }
+
+  private Scope scope() {
+    return new Scope(range, database == null ? "" : database.name());
+  }
+
+  private void onlyDatabase(String name) {
+    range = KeyRange.SQL;
+    database = new Manifest.Database(name, List.of());
+  }
+
   private List<String> left() throws IOException {
     return series.members().stream().map(member -> member.manifest().id()).toList();
   }
@@ -106,10 +126,10 @@ class SeriesTest {
       assertThat(take(day)).as("day %d", day).isEqualTo(day % 7 == 0);
     }
     // Day 6 is what is left to restore of the first week.
-    assertThat(series.expire(WEEK, day(13))).isEmpty();
-    assertThat(series.expire(WEEK, day(13).plusSeconds(1))).hasSize(7);
+    assertThat(expire(WEEK, day(13))).isEmpty();
+    assertThat(expire(WEEK, day(13).plusSeconds(1))).hasSize(7);
     assertThat(left()).hasSize(9).startsWith("day7", "day8");
-    assertThat(series.expire(Duration.ZERO, day(100))).hasSize(7);
+    assertThat(expire(Duration.ZERO, day(100))).hasSize(7);
     assertThat(left()).as("the newest stay").containsExactly("day14", "day15");
   }
 
@@ -120,8 +140,8 @@ class SeriesTest {
     Files.createDirectories(begun.getParent());
     Files.writeString(begun, "half");
     Files.createDirectories(place.resolve("something-else"));
-    assertThat(series.expire(WEEK, day(2))).isEmpty();
-    assertThat(series.expire(WEEK, day(4))).hasSize(1);
+    assertThat(expire(WEEK, day(4))).as("a paused job may go on").isEmpty();
+    assertThat(expire(WEEK, day(6))).hasSize(1);
     assertThat(begun).doesNotExist();
     assertThat(place.resolve("something-else")).exists();
     assertThat(full).isTrue();
@@ -131,8 +151,64 @@ class SeriesTest {
   @Test
   void anotherClustersBackupIsNotAddedTo() throws IOException {
     assertThat(take(0)).isTrue();
-    assertThat(Series.base(series.members(), "cluster", WEEK, day(1))).isNotNull();
-    assertThat(Series.base(series.members(), "restored", WEEK, day(1))).isNull();
+    assertThat(series.base("cluster", scope(), WEEK, day(1))).isNotNull();
+    assertThat(series.base("restored", scope(), WEEK, day(1))).isNull();
+  }
+
+  @Test
+  void anotherClustersBackupReplacesNone() throws IOException {
+    take(0);
+    cluster = "installed again";
+    take(20);
+    assertThat(expire(WEEK, day(20))).isEmpty();
+  }
+
+  @Test
+  void aBackupIsReplacedOnlyByOneWithAllItsKeys() throws IOException {
+    take(0);
+    onlyDatabase("a");
+    take(10);
+    onlyDatabase("b");
+    take(20);
+    assertThat(expire(WEEK, day(20))).isEmpty();
+    range = KeyRange.ALL;
+    database = null;
+    take(30);
+    assertThat(expire(WEEK, day(30))).hasSize(3);
+  }
+
+  @Test
+  void aChainThatLacksAFileIsNotContinuedAndReplacesNone() throws IOException {
+    take(0);
+    take(20);
+    take(21);
+    series.next(day(20)).remove(FILE);
+    assertThat(expire(WEEK, day(21))).isEmpty();
+    assertThat(take(22)).as("a full one").isTrue();
+  }
+
+  @Test
+  void theMarkerOfALostReaderKeepsAChainUntilItsDeadline() throws IOException {
+    for (int day : new int[] {0, 1, 20}) {
+      take(day);
+    }
+    String marker = "READER-20260125T030000Z-0123456789abcdef";
+    Path folder = file("20260102T030000Z/" + marker).resolveSibling("");
+
+    Retention.Outcome outcome = series.expire(WEEK, day(24));
+    assertThat(outcome.deleted()).isEmpty();
+    assertThat(outcome.warnings()).singleElement().asString().contains(marker);
+
+    assertThat(expire(WEEK, day(25))).hasSize(2);
+    assertThat(folder).doesNotExist();
+  }
+
+  @Test
+  void theNewestIsRefusedIfAnOlderOneHasOtherKeys() throws IOException {
+    take(0);
+    range = KeyRange.prefix(new byte[] {'p'});
+    take(10);
+    assertThatThrownBy(series::newest).hasMessageContaining("has only");
   }
 
   @Test
@@ -172,7 +248,7 @@ class SeriesTest {
     assertThat(take(1)).as("a full one").isTrue();
     take(20);
     create("later", 21, null);
-    assertThat(series.expire(Duration.ZERO, day(100))).hasSize(1);
+    assertThat(expire(Duration.ZERO, day(100))).hasSize(1);
     assertThat(left()).containsExactlyInAnyOrder("monday", "20200101T000000Z", "day20", "later");
   }
 
@@ -183,13 +259,13 @@ class SeriesTest {
     }
     BackupDirectory manual = create("manual", 4, series.next(day(1)));
     take(20);
-    assertThat(series.expire(WEEK, day(20))).hasSize(2);
+    assertThat(expire(WEEK, day(20))).hasSize(2);
     assertThat(left()).containsExactly("day0", "day1", "manual", "day20");
 
     loseChecksum(manual);
-    assertThat(series.expire(WEEK, day(20))).as("it may be repaired").isEmpty();
+    assertThat(expire(WEEK, day(20))).as("it may be repaired").isEmpty();
     manual.store().delete(BackupDirectory.MANIFEST);
-    assertThat(series.expire(WEEK, day(20))).hasSize(2);
+    assertThat(expire(WEEK, day(20))).hasSize(2);
   }
 
   @Test
@@ -199,7 +275,7 @@ class SeriesTest {
     }
     loseChecksum(series.next(day(1)));
     assertThat(take(3)).as("a full one").isTrue();
-    assertThat(series.expire(Duration.ofDays(2), day(3))).isEmpty();
+    assertThat(expire(Duration.ofDays(2), day(3))).isEmpty();
   }
 
   @Test
@@ -220,7 +296,7 @@ class SeriesTest {
             file("20260101T030000Z/notes.txt"),
             file("20250101T000000Z/dump.sql"),
             file("20250102T000000Z/shop/MANIFEST.json"));
-    assertThat(series.expire(WEEK, day(20))).hasSize(1);
+    assertThat(expire(WEEK, day(20))).hasSize(1);
     assertThat(left()).containsExactly("day20");
     assertThat(data).doesNotExist();
     assertThat(others).allMatch(Files::exists);
@@ -232,7 +308,7 @@ class SeriesTest {
       take(day);
     }
     file("20260102T030000Z/KEEP");
-    assertThat(series.expire(WEEK, day(20))).hasSize(1);
+    assertThat(expire(WEEK, day(20))).hasSize(1);
     assertThat(left()).containsExactly("day0", "day1", "day20");
   }
 
@@ -246,7 +322,7 @@ class SeriesTest {
     old.remove(name);
     Files.createSymbolicLink(Path.of(old.show(name)), Path.of(name));
 
-    assertThatThrownBy(() -> series.expire(WEEK, day(9))).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> expire(WEEK, day(9))).isInstanceOf(IOException.class);
 
     assertThat(Path.of(old.show("MANIFEST.json.sha256"))).exists();
   }

@@ -8,6 +8,7 @@ import io.halcyon.sql.error.SqlError;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /// A statement that starts a job at a destination, and who has sent it. Immutable.
 ///
@@ -36,6 +37,12 @@ public record JobRequest(
   public interface Starter {
     /// Returns the job's id, which may be that of an equal job that has not ended.
     int start(JobRequest request);
+
+    /// Waits until a job has made the checks that only it can make.
+    ///
+    /// @param cancelled whether to cancel the job
+    /// @throws SqlError if the job refuses the request
+    default void awaitAccepted(int id, BooleanSupplier cancelled) {}
 
     /// Returns what to tell the session that has waited for a job to succeed.
     default List<String> notices(JobProgress result) {

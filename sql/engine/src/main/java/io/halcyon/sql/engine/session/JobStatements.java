@@ -109,6 +109,7 @@ record JobStatements(JobControl jobs, CurrentTransaction current) {
     JobRequest.Starter starter = jobs.runners().starter(start.action());
     int id = starter.start(request);
     context.services().audit().detail("job", Integer.toString(id));
+    starter.awaitAccepted(id, current::isCancelled);
     JobReport report = Objects.requireNonNull(jobs.report(id));
     JobTask task = Objects.requireNonNull(report.job().task());
     if (detached || task.lifetime() == JobKind.Lifetime.CONTINUOUS) {
