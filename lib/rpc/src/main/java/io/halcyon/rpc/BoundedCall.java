@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
 /// |---|---|
 /// | outgoing messages that are still buffered | other calls wait; if the peer stops reading for long, the call is reset |
 /// | a partially received message | the call fails with `Overloaded`; its service sees a cancellation |
+/// | the decoded elements of a call's only request, until the call ends | the same |
 ///
 /// Thread-safe. The state of incoming messages is owned by the call's event loop.
 final class BoundedCall {
@@ -37,14 +38,22 @@ final class BoundedCall {
   private static final long AHEAD_TIMES = 7;
   private static final long AHEAD_BYTES_MAX = 1 << 20;
 
+  /// The size of a decoded element. Like the bytes of a message, it takes a multiple to process.
+  private static final int ELEMENT_BYTES = 32;
+
+  private static final int PROCESSING_TIMES = 4;
+
   private final Executor loop;
   private final MessageReservation outgoing;
   private final MessageReservation incoming;
+  private final MessageReservation decoded;
   private volatile Context.@Nullable CancellableContext context;
   private long arrivingBytes;
   private long reservedBytes;
+  private int elementBytes;
   private boolean checkScheduled;
   private volatile boolean refused;
+  private volatile boolean dropsRequests;
 
   @GuardedBy("this")
   private @Nullable ServerCall<?, ?> started;
@@ -55,10 +64,11 @@ final class BoundedCall {
   @GuardedBy("this")
   private long unsentBytes;
 
-  BoundedCall(Executor loop, MessageReservation outgoing, MessageReservation incoming) {
+  BoundedCall(Executor loop, MessageMemoryPool outgoing, MessageMemoryPool incoming) {
     this.loop = loop;
-    this.outgoing = outgoing;
-    this.incoming = incoming;
+    this.outgoing = outgoing.newReservation();
+    this.incoming = incoming.newReservation();
+    this.decoded = incoming.newReservation();
   }
 
   /// Returns the cancellable parent for the call's context.
@@ -114,8 +124,9 @@ final class BoundedCall {
 
   private void rejectUnlessReserved() {
     checkScheduled = false;
-    if (!tryReserve()) {
-      refuse();
+    // Without the reset, the client would still send the rest.
+    if (!tryReserve() && refuse(NO_MEMORY)) {
+      reset();
     }
   }
 
@@ -129,15 +140,39 @@ final class BoundedCall {
     reservedBytes = 0;
   }
 
-  private synchronized void refuse() {
-    incoming.close();
-    if (started != null && !closed) {
-      refused = true;
-      closed = true;
-      started.close(Failures.status(NO_MEMORY), Failures.trailers(NO_MEMORY));
-      // Otherwise the client would still send the rest.
-      reset();
+  /// Returns whether a message of so many elements may be decoded; if not, the call has ended. The
+  /// service of a stream knows how long it keeps each message, and so accounts for it itself.
+  synchronized boolean admit(long elements) {
+    long bytes = elements * ELEMENT_BYTES;
+    elementBytes = (int) Math.min(bytes, 1 << 30);
+    if (bytes > MessageMemoryPool.SMALL_BYTES
+        && started != null
+        && started.getMethodDescriptor().getType().clientSendsOneMessage()
+        && !decoded.tryReserveUnqueued(PROCESSING_TIMES * bytes)) {
+      refuse(NO_MEMORY);
     }
+    return !dropsRequests;
+  }
+
+  /// Returns the size of the latest message's elements.
+  int elementBytes() {
+    return elementBytes;
+  }
+
+  /// Ends the call, and passes no further message to its service. Returns false if it was not open.
+  synchronized boolean refuse(Failure failure) {
+    incoming.close();
+    if (started == null) {
+      return false;
+    }
+    dropsRequests = true;
+    if (closed) {
+      return false;
+    }
+    refused = true;
+    closed = true;
+    started.close(Failures.status(failure), Failures.trailers(failure));
+    return true;
   }
 
   <Q, A> ServerCall.Listener<Q> start(
@@ -150,6 +185,7 @@ final class BoundedCall {
             ignored -> {
               outgoing.close();
               incoming.close();
+              decoded.close();
             },
             Runnable::run);
     return new CallListener<>(next.startCall(new AccountedCall<>(call), headers), call);
@@ -221,14 +257,14 @@ final class BoundedCall {
 
     @Override
     public void onMessage(Q message) {
-      if (!refused) {
+      if (!dropsRequests) {
         super.onMessage(message);
       }
     }
 
     @Override
     public void onHalfClose() {
-      if (!refused) {
+      if (!dropsRequests) {
         super.onHalfClose();
       }
     }

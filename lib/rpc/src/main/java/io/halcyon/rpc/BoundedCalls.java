@@ -8,6 +8,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
 import io.halcyon.rpc.memory.MessageMemoryPool;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Wraps the calls of selected methods in {@link BoundedCall}s. Thread-safe.
 final class BoundedCalls extends ServerStreamTracer.Factory implements ServerInterceptor {
@@ -31,13 +32,17 @@ final class BoundedCalls extends ServerStreamTracer.Factory implements ServerInt
     this.methods = methods;
   }
 
+  /// Returns the call whose callback is running; null if there is none, or if it is not bounded.
+  static @Nullable BoundedCall current() {
+    return CALL.get();
+  }
+
   @Override
   public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
     if (!methods.test(method)) {
       return UNTRACED;
     }
-    BoundedCall call =
-        new BoundedCall(loops.here(), outgoing.newReservation(), incoming.newReservation());
+    BoundedCall call = new BoundedCall(loops.here(), outgoing, incoming);
     return new ServerStreamTracer() {
       @Override
       public Context filterContext(Context context) {

@@ -139,10 +139,10 @@ public final class RpcServer implements AutoCloseable {
       return this;
     }
 
-    /// Limits the transport memory of some methods; see {@link BoundedCall}.
+    /// Limits the memory for the messages of some methods; see {@link BoundedCall}.
     ///
     /// @param outgoing the pool for buffered outgoing messages
-    /// @param incoming the pool for partially received messages
+    /// @param incoming the pool for partially received messages, and for decoded elements
     /// @param methods selects methods by their full names
     public Builder bounded(
         MessageMemoryPool outgoing, MessageMemoryPool incoming, Predicate<String> methods) {
@@ -186,12 +186,13 @@ public final class RpcServer implements AutoCloseable {
               .keepAliveTimeout(config.keepAlive().toMillis(), TimeUnit.MILLISECONDS)
               .permitKeepAliveTime(1, TimeUnit.SECONDS)
               .permitKeepAliveWithoutCalls(true)
-              .addService(health.getHealthService())
-              .addService(ProtoReflectionServiceV1.newInstance());
+              .addService(BoundedMarshaller.in(health.getHealthService().bindService()))
+              .addService(
+                  BoundedMarshaller.in(ProtoReflectionServiceV1.newInstance().bindService()));
       if (connectionAgeMax.compareTo(Duration.ZERO) > 0) {
         builder.maxConnectionAge(connectionAgeMax.toNanos(), TimeUnit.NANOSECONDS);
       }
-      services.forEach(builder::addService);
+      services.forEach(service -> builder.addService(BoundedMarshaller.in(service)));
       filters.forEach(builder::addTransportFilter);
       interceptors.forEach(builder::intercept);
       // The interceptor that is added last runs first.

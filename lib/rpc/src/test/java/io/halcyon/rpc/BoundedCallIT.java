@@ -12,11 +12,14 @@ import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.core.testing.FakeClock;
 import io.halcyon.proto.v1.GetRequest;
 import io.halcyon.proto.v1.GetResponse;
 import io.halcyon.proto.v1.KeyValue;
 import io.halcyon.proto.v1.KvGrpc;
+import io.halcyon.proto.v1.MultiGetRequest;
+import io.halcyon.proto.v1.MultiGetResponse;
 import io.halcyon.proto.v1.PutRequest;
 import io.halcyon.proto.v1.PutResponse;
 import io.halcyon.rpc.memory.MessageMemoryPool;
@@ -25,9 +28,11 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,6 +48,7 @@ class BoundedCallIT {
   private final MessageMemoryPool outgoing = new MessageMemoryPool(ROOM_BYTES, clock, loops.next());
   private final MessageMemoryPool incoming = new MessageMemoryPool(ROOM_BYTES, clock, loops.next());
   private final CountDownLatch answered = new CountDownLatch(1);
+  private final AtomicLong heldDuringMultiGet = new AtomicLong(-1);
   private final AtomicInteger puts = new AtomicInteger();
   private RpcServer server;
   private ManagedChannel channel;
@@ -54,6 +60,13 @@ class BoundedCallIT {
           GetResponse.newBuilder().setFound(KeyValue.newBuilder().setValue(LARGE)).build());
       observer.onCompleted();
       answered.countDown();
+    }
+
+    @Override
+    public void multiGet(MultiGetRequest request, StreamObserver<MultiGetResponse> observer) {
+      heldDuringMultiGet.set(incoming.bytes());
+      observer.onNext(MultiGetResponse.getDefaultInstance());
+      observer.onCompleted();
     }
 
     @Override
@@ -146,5 +159,35 @@ class BoundedCallIT {
     var _ = kv.put(put);
     assertThat(puts).hasValue(2);
     assertThat(incoming.bytes()).isZero();
+  }
+
+  private static MultiGetRequest emptyKeys(long count) {
+    return MultiGetRequest.newBuilder()
+        .addAllKeys(Collections.nCopies((int) count, ByteString.EMPTY))
+        .build();
+  }
+
+  @Test
+  void aMessageOfTooManyElementsIsRefusedBeforeItsServiceSeesIt() {
+    MultiGetRequest request = emptyKeys(Runtime.getRuntime().maxMemory() / 1024 + 1);
+
+    assertThatThrownBy(() -> KvGrpc.newBlockingStub(channel).multiGet(request))
+        .hasMessageContainingAll("INVALID_ARGUMENT", "elements");
+    assertThat(heldDuringMultiGet).hasValue(-1);
+  }
+
+  @Test
+  void theElementsOfASmallMessageNeedRoomWhileItsCallRuns() {
+    var kv = KvGrpc.newBlockingStub(channel);
+    try (MessageReservation others = incoming.newReservation()) {
+      others.forceReserve(ROOM_BYTES);
+      assertThatThrownBy(() -> kv.multiGet(emptyKeys(5_000)))
+          .hasMessageContaining("RESOURCE_EXHAUSTED");
+    }
+
+    var _ = kv.multiGet(emptyKeys(5_000));
+
+    assertThat(heldDuringMultiGet).hasValueGreaterThan(5_000 * 64L);
+    Eventually.holds("the room is released", () -> incoming.bytes() == 0);
   }
 }

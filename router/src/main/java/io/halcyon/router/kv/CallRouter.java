@@ -16,6 +16,7 @@ import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.Operation;
 import io.halcyon.router.history.ProtectedTimestamps;
+import io.halcyon.rpc.MessageElements;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,9 @@ final class CallRouter {
   void submit(OpRequest request, KeyGuard guard, KvRequestHandler.AdmittedOperation admitted) {
     Call call;
     try {
+      var _ =
+          MessageElements.count(
+              Call.getDescriptor(), request.buffer(), request.bodyOffset(), request.bodyLength());
       call = Call.parser().parseFrom(request.buffer(), request.bodyOffset(), request.bodyLength());
     } catch (InvalidProtocolBufferException e) {
       admitted.failed(new Failure.Invalid("call is not well-formed: " + e.getMessage()));

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.proto.v1.SqlExecute;
 import io.halcyon.proto.v1.SqlRequest;
 import io.halcyon.router.activity.RequestMemory;
+import io.halcyon.rpc.MessageElements;
 import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.halcyon.rpc.memory.MessageReservation;
 import java.util.IdentityHashMap;
@@ -30,7 +31,9 @@ final class LargeRequests {
 
   /// Returns the request to queue: the original, or an empty placeholder if it was dropped.
   synchronized SqlRequest admit(SqlRequest request) {
-    int bytes = request.hasExecute() || request.hasDescribe() ? request.getSerializedSize() : 0;
+    int bytes =
+        MessageElements.currentBytes()
+            + (request.hasExecute() || request.hasDescribe() ? request.getSerializedSize() : 0);
     if (bytes <= MessageMemoryPool.SMALL_BYTES || closed) {
       return request;
     }

@@ -9,6 +9,7 @@ import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.txn.Strand;
 import io.halcyon.router.txn.TxnFailures;
 import io.halcyon.router.txn.shard.TxnShardClient;
+import io.halcyon.rpc.MessageElements;
 import io.halcyon.sql.auth.privilege.KeyAccess;
 import io.halcyon.sql.monitor.TenantUsage;
 import io.halcyon.sql.statement.CurrentTenant;
@@ -75,7 +76,7 @@ public final class TransactionSession {
 
   /// Queues a client request.
   public void onRequest(TxnRequest request) {
-    int bytes = REQUEST_BYTES + request.getSerializedSize();
+    int bytes = REQUEST_BYTES + request.getSerializedSize() + MessageElements.currentBytes();
     // A rollback is always admitted.
     boolean isRollback = request.hasRollback();
     // A commit is exempt from the rate limit, so that the transaction's work is not lost at its
