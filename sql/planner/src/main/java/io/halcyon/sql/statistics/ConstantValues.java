@@ -5,6 +5,7 @@ import io.halcyon.sql.bound.BoundExpression.Constant;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.catalog.ColumnStatistics;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.CancellationCheck;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -28,17 +29,24 @@ import org.jspecify.annotations.Nullable;
 /// Evaluates the constant operands of predicates, to compare them with statistics or with the
 /// predicates of indexes. Stateless.
 public final class ConstantValues {
-  private static final EvaluationContext CONTEXT =
-      new EvaluationContext(
-          SessionContext.FOR_TEXTS,
-          List.of(),
-          (_, _, _) -> {
-            throw new IllegalStateException("a constant has no subquery");
-          },
-          List.of(),
-          ExpressionMemory.UNLIMITED);
-
   private ConstantValues() {}
+
+  /// Returns a context that counts no memory, and is cancelled with the statement being planned.
+  private static EvaluationContext context() {
+    Runnable check = CancellationCheck.current();
+    return EvaluationContext.withoutSubqueries(
+        SessionContext.FOR_TEXTS,
+        List.of(),
+        new ExpressionMemory() {
+          @Override
+          public void onAllocated(long bytes) {}
+
+          @Override
+          public void checkNotCancelled() {
+            check.run();
+          }
+        });
+  }
 
   /// Returns an expression with values in place of the parts that are the same in every session.
   public static BoundExpression folded(BoundExpression expression) {
@@ -95,12 +103,14 @@ public final class ConstantValues {
     }
     VectorBuilder sample = new VectorBuilder(column.type().physicalType(), values.size());
     values.forEach(sample::add);
+    EvaluationContext context = context();
     Vector results;
     try {
       results =
-          CompiledExpression.folded(BoundTrees.remap(predicate, _ -> 0), 1, CONTEXT)
-              .evaluate(new Batch(values.size(), List.of(sample.build())), CONTEXT);
+          CompiledExpression.folded(BoundTrees.remap(predicate, _ -> 0), 1, context)
+              .evaluate(new Batch(values.size(), List.of(sample.build())), context);
     } catch (SqlError _) {
+      CancellationCheck.current().run();
       // Execution raises the error if it evaluates the predicate for such a value.
       return OptionalDouble.empty();
     }
@@ -116,9 +126,10 @@ public final class ConstantValues {
   private static @Nullable Object value(BoundExpression operand) {
     try {
       return Folding.isImmutable(operand, false)
-          ? CompiledExpression.value(operand, CONTEXT)
+          ? CompiledExpression.value(operand, context())
           : null;
     } catch (SqlError _) {
+      CancellationCheck.current().run();
       // Execution raises the error if it evaluates the operand.
       return null;
     }

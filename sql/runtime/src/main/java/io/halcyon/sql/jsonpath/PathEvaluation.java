@@ -1,6 +1,7 @@
 package io.halcyon.sql.jsonpath;
 
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.sql.error.CancellationCheck;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.ValueLimit;
 import io.halcyon.sql.value.Json;
@@ -92,6 +93,7 @@ public final class PathEvaluation {
 
   /// Passes the items of a node to a sink. Returns false if the sink stopped the evaluation.
   private boolean each(PathNode.Items node, Json current, Sink sink) {
+    CancellationCheck.afterSteps(1);
     return switch (node) {
       case PathNode.Root _ -> sink.take(root);
       case PathNode.Current _ -> sink.take(current);
@@ -142,6 +144,7 @@ public final class PathEvaluation {
 
   private static boolean all(Iterable<Json> items, Sink sink) {
     for (Json item : items) {
+      CancellationCheck.afterSteps(1);
       if (!sink.take(item)) {
         return false;
       }
@@ -260,6 +263,7 @@ public final class PathEvaluation {
     }
     if (children != null && level != bounds.to()) {
       for (Json child : children) {
+        CancellationCheck.afterSteps(1);
         if (!descend(child, level + 1, bounds, sink)) {
           return false;
         }
@@ -286,6 +290,7 @@ public final class PathEvaluation {
               SqlState.INVALID_JSON_SUBSCRIPT, "jsonpath array subscript is out of bounds");
         }
         for (int i = Math.max(from, 0); i <= Math.min(to, elements.size() - 1); i++) {
+          CancellationCheck.afterSteps(1);
           if (!sink.take(elements.get(i))) {
             return false;
           }
@@ -390,6 +395,7 @@ public final class PathEvaluation {
     boolean unknown = false;
     boolean found = false;
     for (Json a : lefts) {
+      CancellationCheck.afterSteps(rights.size());
       for (Json b : rights) {
         @Nullable Boolean outcome = test.of(a, b);
         unknown |= outcome == null;

@@ -36,7 +36,7 @@ final class BitFunctions {
     table.two(
         "bitposition",
         (BitString a, BitString b) ->
-            a.digits().isEmpty() ? 0 : a.digits().indexOf(b.digits()) + 1);
+            a.digits().isEmpty() ? 0 : Strings.indexOf(a.digits(), b.digits(), 0) + 1);
     table.two("bitgetbit", (BitString a, Integer n) -> a.digits().charAt(index(a, n)) - '0');
     table.three("bitsetbit", BitFunctions::withBit);
     table.four("bitoverlay", BitFunctions::overlay);

@@ -1,6 +1,7 @@
 package io.halcyon.sql.kernel;
 
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.sql.error.CancellationCheck;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.numeric.Failures;
 import io.halcyon.sql.text.scalar.BytesText;
@@ -56,9 +57,11 @@ final class BytesFunctions {
 
   private static int position(byte[] bytes, byte[] wanted) {
     for (int at = 0; at + wanted.length <= bytes.length; at++) {
-      if (Arrays.equals(bytes, at, at + wanted.length, wanted, 0, wanted.length)) {
+      int equal = Arrays.mismatch(bytes, at, at + wanted.length, wanted, 0, wanted.length);
+      if (equal < 0) {
         return at + 1;
       }
+      CancellationCheck.afterSteps(equal + 1L);
     }
     return 0;
   }

@@ -2,6 +2,7 @@ package io.halcyon.sql.kernel;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.error.CancellationCheck;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.numeric.Failures;
 import io.halcyon.sql.text.scalar.JsonText;
@@ -131,6 +132,7 @@ final class JsonbFunctions {
   }
 
   private static boolean containsNested(Json whole, Json part) {
+    CancellationCheck.afterSteps(whole instanceof Json.Array(var all) ? all.size() + 1 : 1);
     if (whole instanceof Json.Members object && part instanceof Json.Members wanted) {
       for (Map.Entry<String, Json> entry : wanted.members().entrySet()) {
         @Nullable Json value = object.members().get(entry.getKey());
@@ -166,7 +168,10 @@ final class JsonbFunctions {
   private static boolean exists(Json json, String key) {
     return switch (json) {
       case Json.Members(var members) -> members.containsKey(key);
-      case Json.Array(var elements) -> elements.contains(new Json.Text(key));
+      case Json.Array(var elements) -> {
+        CancellationCheck.afterSteps(elements.size());
+        yield elements.contains(new Json.Text(key));
+      }
       case Json.Text(String value) -> value.equals(key);
       default -> false;
     };

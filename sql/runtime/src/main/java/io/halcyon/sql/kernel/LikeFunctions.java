@@ -1,6 +1,7 @@
 package io.halcyon.sql.kernel;
 
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.sql.error.CancellationCheck;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.LetterCase;
@@ -78,6 +79,7 @@ final class LikeFunctions {
       if (retryPattern < 0 || retryText >= text.length()) {
         return false;
       }
+      CancellationCheck.afterSteps(p - retryPattern);
       p = retryPattern;
       retryText += Character.charCount(text.codePointAt(retryText));
       char first = pattern.charAt(p);

@@ -1,6 +1,7 @@
 package io.halcyon.sql.kernel;
 
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.CancellationCheck;
 import io.halcyon.sql.memory.AllocationTracker;
 import io.halcyon.sql.memory.ExpressionMemory;
 import io.halcyon.sql.type.PhysicalType;
@@ -20,6 +21,13 @@ record RowKernel(RowFunction function, boolean strict, PhysicalType result) impl
 
   @Override
   public Vector apply(
+      Vector[] arguments, int rows, SessionContext session, ExpressionMemory expressionMemory) {
+    return CancellationCheck.during(
+        expressionMemory::checkNotCancelled,
+        () -> applyToEach(arguments, rows, session, expressionMemory));
+  }
+
+  private Vector applyToEach(
       Vector[] arguments, int rows, SessionContext session, ExpressionMemory expressionMemory) {
     AllocationTracker allocations =
         result == PhysicalType.OBJECT ? new AllocationTracker(expressionMemory) : null;

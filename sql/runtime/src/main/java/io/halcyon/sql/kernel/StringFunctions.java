@@ -1,6 +1,7 @@
 package io.halcyon.sql.kernel;
 
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.sql.error.CancellationCheck;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.ValueLimit;
 import io.halcyon.sql.numeric.Failures;
@@ -47,7 +48,7 @@ final class StringFunctions {
   }
 
   private static int position(String text, String part) {
-    int at = text.indexOf(part);
+    int at = Strings.indexOf(text, part, 0);
     return at < 0 ? 0 : text.codePointCount(0, at) + 1;
   }
 
@@ -153,7 +154,7 @@ final class StringFunctions {
 
   private static String trimLeft(String text, String set) {
     int at = 0;
-    while (at < text.length() && set.indexOf(text.codePointAt(at)) >= 0) {
+    while (at < text.length() && isIn(set, text.codePointAt(at))) {
       at += Character.charCount(text.codePointAt(at));
     }
     return text.substring(at);
@@ -161,10 +162,15 @@ final class StringFunctions {
 
   private static String trimRight(String text, String set) {
     int end = text.length();
-    while (end > 0 && set.indexOf(text.codePointBefore(end)) >= 0) {
+    while (end > 0 && isIn(set, text.codePointBefore(end))) {
       end -= Character.charCount(text.codePointBefore(end));
     }
     return text.substring(0, end);
+  }
+
+  private static boolean isIn(String set, int character) {
+    CancellationCheck.afterSteps(set.length());
+    return set.indexOf(character) >= 0;
   }
 
   private static void cases(KernelTable table) {
@@ -196,20 +202,18 @@ final class StringFunctions {
     if (from.isEmpty()) {
       return text;
     }
-    long more = (long) to.length() - from.length();
-    if (more * text.length() > ValueLimit.BYTES_MAX - text.length()) {
-      ValueLimit.require(text.length() + more * occurrences(text, from));
+    long length = text.length();
+    StringBuilder result = new StringBuilder();
+    int done = 0;
+    for (int at = Strings.indexOf(text, from, 0); at >= 0; at = Strings.indexOf(text, from, done)) {
+      if (to.length() > from.length()) {
+        length += to.length() - from.length();
+        ValueLimit.require(length);
+      }
+      result.append(text, done, at).append(to);
+      done = at + from.length();
     }
-    return text.replace(from, to);
-  }
-
-  /// Counts the non-overlapping occurrences of a non-empty substring.
-  private static int occurrences(String text, String part) {
-    int count = 0;
-    for (int at = text.indexOf(part); at >= 0; at = text.indexOf(part, at + part.length())) {
-      count++;
-    }
-    return count;
+    return done == 0 ? text : result.append(text, done, text.length()).toString();
   }
 
   private static String translate(String text, String from, String to) {
@@ -231,6 +235,7 @@ final class StringFunctions {
   }
 
   private static int indexOf(int[] characters, int c) {
+    CancellationCheck.afterSteps(characters.length);
     for (int i = 0; i < characters.length; i++) {
       if (characters[i] == c) {
         return i;
@@ -289,7 +294,9 @@ final class StringFunctions {
     }
     List<String> parts = new ArrayList<>();
     int from = 0;
-    for (int at = text.indexOf(separator); at >= 0; at = text.indexOf(separator, from)) {
+    for (int at = Strings.indexOf(text, separator, 0);
+        at >= 0;
+        at = Strings.indexOf(text, separator, from)) {
       parts.add(text.substring(from, at));
       ValueLimit.requireParts(parts.size());
       from = at + separator.length();

@@ -1,6 +1,7 @@
 package io.halcyon.sql.kernel;
 
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.sql.error.CancellationCheck;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.ValueLimit;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +10,9 @@ import java.nio.charset.StandardCharsets;
 final class Strings {
   /// PostgreSQL's size limit for a value: 1 GB.
   static final long BYTES_MAX = 0x3fff_ffff;
+
+  /// The longest text that is searched for without a check for cancellation.
+  private static final int SEARCHED_CHARS_MAX = 16;
 
   private Strings() {}
 
@@ -45,6 +49,21 @@ final class Strings {
     long from = Math.max(start, 1) - 1;
     long to = Math.min(start - 1 + count, length);
     return from >= to ? "" : part(text, (int) from, (int) to);
+  }
+
+  /// Like {@link String#indexOf(String, int)}, whose time is the product of the lengths at worst,
+  /// but cancellable.
+  static int indexOf(String text, String part, int from) {
+    if (part.length() <= SEARCHED_CHARS_MAX) {
+      return text.indexOf(part, from);
+    }
+    String head = part.substring(0, SEARCHED_CHARS_MAX);
+    int at = text.indexOf(head, from);
+    while (at >= 0 && !text.startsWith(part, at)) {
+      CancellationCheck.afterSteps(part.length());
+      at = text.indexOf(head, at + 1);
+    }
+    return at;
   }
 
   static int bytes(String text) {

@@ -1,6 +1,7 @@
 package io.halcyon.sql.search;
 
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.sql.error.CancellationCheck;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.value.TsQuery;
 import io.halcyon.sql.value.TsQuery.Joint;
@@ -66,9 +67,9 @@ public final class Matching {
     return positions.isEmpty() ? null : positions.stream().toArray();
   }
 
-  /// @throws SqlError 54001 if the step limit is exceeded, which exists because a call cannot be
-  ///   cancelled
+  /// @throws SqlError 54001 if the step limit is exceeded, 57014 if the statement is cancelled
   void spend(long more) {
+    CancellationCheck.afterSteps(more);
     steps += more;
     if (steps > STEPS_MAX) {
       throw new SqlError(

@@ -60,7 +60,7 @@ public final class LateralFunctionJoin implements BatchSource {
     this.left = BatchSources.sliced(left);
     this.join = join;
     this.scan = (BoundQuery.FunctionScan) join.right();
-    this.functions = new FunctionRows(scan, context.session());
+    this.functions = new FunctionRows(scan, context);
     this.context = context;
     this.listener = listener;
   }

@@ -3,7 +3,8 @@ package io.halcyon.sql.execute.operator;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
-import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.CancellationCheck;
+import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.kernel.CallTypes;
 import io.halcyon.sql.kernel.Kernels;
 import io.halcyon.sql.kernel.RowFunction;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// opened many times, with other arguments. Owned by one thread.
 public final class FunctionRows {
   private final BoundQuery.FunctionScan scan;
-  private final SessionContext session;
+  private final EvaluationContext context;
   // The implementation of each set-returning call, once it has been needed.
   private final RowFunction.@Nullable Rows[] functions;
 
@@ -28,9 +29,9 @@ public final class FunctionRows {
     @Nullable Object value(int call, int operand);
   }
 
-  public FunctionRows(BoundQuery.FunctionScan scan, SessionContext session) {
+  public FunctionRows(BoundQuery.FunctionScan scan, EvaluationContext context) {
     this.scan = scan;
-    this.session = session;
+    this.context = context;
     this.functions = new RowFunction.Rows[scan.calls().size()];
   }
 
@@ -99,7 +100,9 @@ public final class FunctionRows {
       return Collections.emptyIterator();
     }
     Iterator<? extends @Nullable Object> rows =
-        function(number, call).apply(arguments, session).iterator();
+        CancellationCheck.during(
+            context.expressionMemory()::checkNotCancelled,
+            () -> function(number, call).apply(arguments, context.session()).iterator());
     return new Iterator<>() {
       @Override
       public boolean hasNext() {

@@ -68,7 +68,7 @@ public final class LeafSources {
   /// Returns the rows of several functions side by side, computed lazily.
   public static BatchSource functions(BoundQuery.FunctionScan scan, EvaluationContext context) {
     Iterator<@Nullable Object[]> all =
-        new FunctionRows(scan, context.session())
+        new FunctionRows(scan, context)
             .open((call, operand) ->
                 CompiledExpression.value(
                     FunctionRows.operands(scan.calls().get(call)).get(operand), context));

@@ -7,6 +7,7 @@ import io.halcyon.sql.bound.VolatileCalls;
 import io.halcyon.sql.catalog.PartitionScheme;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.CancellationCheck;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.plan.logical.Environment;
 import io.halcyon.sql.plan.logical.ParameterUse;
@@ -141,10 +142,13 @@ public final class Optimizer {
   /// Plans a query that was built during execution, without caching the plan.
   public PhysicalPlan once(BoundQuery query, BitSet needed, EvaluationContext context) {
     PLANNINGS.increment();
-    return new Planner(
+    Planner planner =
+        new Planner(
             new PlanningContext(new Environment(tables, context, memoryBytes), query, () -> false),
-            query)
-        .optimize(query, RequiredProperties.of(needed));
+            query);
+    return CancellationCheck.during(
+        context.expressionMemory()::checkNotCancelled,
+        () -> planner.optimize(query, RequiredProperties.of(needed)));
   }
 
   @SuppressWarnings("ReferenceEquality") // equal values may differ, as 1.0 and 1.00 do
@@ -168,7 +172,12 @@ public final class Optimizer {
             case NONE -> FORCED_KINDS;
           };
       CachedPlan cached = cache.find(key, now, wanted);
-      cached = cached == null ? plan(key, outermost, now, planning) : cached;
+      if (cached == null) {
+        cached =
+            CancellationCheck.during(
+                evaluation.expressionMemory()::checkNotCancelled,
+                () -> plan(key, outermost, now, planning));
+      }
       leavesParametersOpen |= cached.kind() == Kind.GENERIC || cached.kind() == Kind.FORCED;
       plan = cached.plan();
       plans.put(key, plan);
