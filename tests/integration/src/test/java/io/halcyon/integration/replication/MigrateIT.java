@@ -182,6 +182,38 @@ class MigrateIT {
   }
 
   @Test
+  void aSwitchRefreshesTheViewsThatTheOldSideHasRefreshed() {
+    create(
+        Version.V15,
+        "views",
+        """
+        create table price (id int primary key, n int); insert into price values (1, 10);
+        create view between_them as select n from price;
+        create materialized view doubled as select 2 * n as n from between_them;
+        create materialized view list as table price; create unique index on list (id);
+        create or replace view between_them as select n from list;
+        create materialized view year_end as table price;
+        create materialized view late as table price with no data
+        """);
+    succeed("start");
+    String change =
+        "update public.price set n = %d; refresh materialized view concurrently public.list;"
+            + " refresh materialized view public.doubled; refresh materialized view public.late";
+    String views =
+        "select concat_ws(' ', l.n, d.n, e.n, y.n)"
+            + " from public.list l, public.doubled d, public.late e, public.year_end y";
+
+    execute(Side.SOURCE, change.formatted(20));
+    succeed("cutover");
+    assertThat(query(Side.TARGET, views)).containsExactly("20 40 20 10");
+
+    execute(Side.TARGET, change.formatted(30));
+    succeed("rollback");
+    assertThat(query(Side.SOURCE, views)).containsExactly("30 60 30 10");
+    succeed("abandon");
+  }
+
+  @Test
   void anInterruptedSwitchCanGoEitherWay() throws IOException {
     start(Version.NEWEST, "interrupted");
     int orders = 1200;

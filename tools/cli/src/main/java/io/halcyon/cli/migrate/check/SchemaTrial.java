@@ -139,7 +139,7 @@ final class SchemaTrial {
         attempt(
             trial,
             object.statements(),
-            refresh ? sql -> ViewRefresh.run(trial, object.label(), sql) : trial::execute);
+            refresh ? sql -> ViewRefresh.run(trial, trial, object.label(), sql) : trial::execute);
     // The tables are empty here, which may be the only reason why a view's query fails.
     if (failure == null || (refresh && !failure.is(MISSING))) {
       return;

@@ -86,8 +86,8 @@ final class ServerChecks {
               false,
               "select label, label, schemaname from pg_matviews,"
                   + " concat(schemaname, '.', matviewname) label",
-              "a materialized view is computed once in Halcyon, and not replicated",
-              "Refresh it after a cutover or rollback."),
+              "a materialized view is computed anew in Halcyon, as in a dump",
+              "If its query no longer gives rows that you need, copy them into a table."),
           new Rule(
               false,
               "select 'subscription ' || subname from pg_subscription s join pg_database d"

@@ -134,6 +134,7 @@ public final class InitialCopy {
       state.replace(StoredState.EXCLUDED, unreplicated);
       state.replace(StoredState.BASELINE, catalog.digestsWithout(uncopied));
     });
+    MaterializedViews.recordVersions(source, state);
     listener.step("copying the roles and the schema");
     if (!targetExists()) {
       try (Database cluster = Database.openDefault(addresses.target())) {
@@ -247,7 +248,7 @@ public final class InitialCopy {
         if (!excluded.contains(name.label())) {
           listener.step("creating %s (%d of %d)".formatted(object, done + 1, steps.size()));
           if (name.kind().equalsIgnoreCase(ViewRefresh.KIND)) {
-            ViewRefresh.run(target.database(), name.label(), step.getValue());
+            ViewRefresh.run(target.database(), target.database(), name.label(), step.getValue());
           } else {
             target.database().execute(step.getValue());
           }

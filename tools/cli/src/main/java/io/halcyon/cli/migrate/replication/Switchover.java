@@ -210,6 +210,8 @@ public final class Switchover {
     if (to == Side.SOURCE) {
       back.slots().reserve();
     }
+    // Only those that are refreshed again must be refreshed while the writes are stopped.
+    new MaterializedViews(migration, from, listener).repeatRefreshes(this::catchUp, null);
     // DDL and truncations have had as long as the whole comparison to change tables.
     verifyRows();
     listener.step("waiting for " + to.product() + " to catch up");
@@ -280,8 +282,8 @@ public final class Switchover {
         List.copyOf(migration.state(Side.TARGET).list(StoredState.ROLES).keySet()));
   }
 
-  /// Fences the old side and makes the other equal to it, sequences included. After a failure, the
-  /// old side takes writes again.
+  /// Fences the old side and makes the other equal to it, sequences and views included. After a
+  /// failure, the old side takes writes again.
   private void stopWrites() {
     try {
       List<Table> tables = migration.tables(from);
@@ -299,6 +301,7 @@ public final class Switchover {
             "these tables were altered or truncated after their rows were compared: %s; run the command again"
                 .formatted(unverified));
       }
+      new MaterializedViews(migration, from, listener).repeatRefreshes(() -> {}, timeout);
       listener.step("setting the sequences");
       Sequences.copy(migration, from);
       if (to == Side.TARGET) {

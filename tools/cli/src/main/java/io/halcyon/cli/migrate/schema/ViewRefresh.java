@@ -5,7 +5,7 @@ import io.halcyon.cli.migrate.database.Sql;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Computes a materialized view of the copy. Stateless.
+/// Computes a materialized view on either side. Stateless.
 public final class ViewRefresh {
   public static final String KIND = "MATERIALIZED VIEW DATA";
 
@@ -27,7 +27,10 @@ public final class ViewRefresh {
   /// Runs the statement as the view's owner would, since its query may depend on the search path,
   /// the time zone or a custom setting. After a failure, the caller must roll back or close the
   /// session.
-  public static void run(Database target, String view, String statement) {
+  ///
+  /// @param target has the owner's settings, including those from PostgreSQL's configuration files
+  /// @param session of the side whose view is refreshed
+  public static void run(Database target, Database session, String view, String statement) {
     Map<String, String> owners = new TreeMap<>(Map.of("search_path", "\"$user\", public"));
     for (String setting : target.texts(ownersSettings(view))) {
       String[] assignment = setting.split("=", 2);
@@ -39,11 +42,11 @@ public final class ViewRefresh {
     for (String name : owners.keySet()) {
       before.put(
           name,
-          target.row("select current_setting(%s, true)".formatted(Sql.literal(name))).text(0));
+          session.row("select current_setting(%s, true)".formatted(Sql.literal(name))).text(0));
     }
-    set(target, owners);
-    target.execute(statement);
-    set(target, before);
+    set(session, owners);
+    session.execute(statement);
+    set(session, before);
   }
 
   private static boolean decidesResults(String name) {
@@ -52,9 +55,9 @@ public final class ViewRefresh {
         || (name.contains(".") && !name.startsWith("halcyon."));
   }
 
-  private static void set(Database target, Map<String, String> settings) {
+  private static void set(Database session, Map<String, String> settings) {
     settings.forEach((name, value) ->
-        target.execute(
+        session.execute(
             "select set_config(%s, %s, false)".formatted(Sql.literal(name), Sql.literal(value))));
   }
 }
