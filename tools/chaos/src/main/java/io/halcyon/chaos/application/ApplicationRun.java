@@ -97,13 +97,15 @@ public final class ApplicationRun implements AutoCloseable {
 
   private boolean complete(Phase phase) throws InterruptedException {
     Started started = start(phase);
+    // A setup meets no fault, so its failure says nothing about the cluster or the program.
+    Decision failure = phase == Phase.SETUP ? Decision.UNKNOWN : Decision.ANOMALIES;
     if (!started.process().awaitExit(application.timeout())) {
       String limit = DurationText.format(application.timeout());
-      end(started, Decision.ANOMALIES, "was killed after " + limit + " (--command-timeout)");
+      end(started, failure, "was killed after " + limit + " (--command-timeout)");
       return false;
     }
     int code = started.process().exitCode();
-    end(started, code == 0 ? Decision.VALID : Decision.ANOMALIES, exited(code));
+    end(started, code == 0 ? Decision.VALID : failure, exited(code));
     return code == 0;
   }
 

@@ -13,6 +13,12 @@ public record CommandResult(
     Decision decision,
     String ending,
     CommandOutput output) {
+  /// Returns whether the command itself went wrong, so that its output matters.
+  public boolean hasFailed() {
+    return decision == Decision.ANOMALIES
+        || (phase == Application.Phase.SETUP && decision != Decision.VALID);
+  }
+
   public String describe() {
     return phase.option() + " " + ending;
   }

@@ -86,7 +86,9 @@ public record ChaosReport(
       String count = outages.size() == 1 ? "1 fault" : outages.size() + " faults";
       return "the cluster recovered from " + count + ", and every check passed";
     }
-    if (hasWorkloads() && verification.decision() == overall) {
+    boolean setupFailed =
+        overall == Decision.UNKNOWN && commands.stream().anyMatch(CommandResult::hasFailed);
+    if (hasWorkloads() && verification.decision() == overall && !setupFailed) {
       return overall == Decision.ANOMALIES
           ? "a built-in workload saw a guarantee violated"
           : "a built-in workload could not be checked";

@@ -95,6 +95,7 @@ class ApplicationRunTest {
       assertThat(run.results())
           .extracting(CommandResult::describe)
           .containsExactly("--setup was killed after 100ms (--command-timeout)");
+      assertThat(run.results().getFirst().decision()).isEqualTo(Decision.UNKNOWN);
     }
   }
 

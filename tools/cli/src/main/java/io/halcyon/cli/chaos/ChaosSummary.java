@@ -10,7 +10,6 @@ import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Row;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.cli.verify.Summary;
-import io.halcyon.verify.workload.Decision;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,9 +44,7 @@ record ChaosSummary(Terminal terminal, OutputFormat format) {
     if (format == OutputFormat.TABLE) {
       table(StallTable.COLUMNS, result.stalls().rows());
       table(ChaosReport.COLUMNS, result.byKind().stream().map(ChaosReport.OfKind::cells).toList());
-      result.commands().stream()
-          .filter(each -> each.decision() == Decision.ANOMALIES)
-          .forEach(this::failure);
+      result.commands().stream().filter(CommandResult::hasFailed).forEach(this::failure);
     }
     new Summary(terminal, format).print(result.verification(), result.decision(), facts);
   }

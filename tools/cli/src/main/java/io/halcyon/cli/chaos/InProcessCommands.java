@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -24,9 +25,7 @@ public record InProcessCommands(BiFunction<Terminal, String[], CommandLine> line
           lines
               .apply(terminal, arguments)
               .setDefaultValueProvider(argument ->
-                  argument instanceof OptionSpec option && option.longestName().equals("--router")
-                      ? routers
-                      : null)
+                  argument instanceof OptionSpec option ? defaultOf(option, routers) : null)
               .execute(arguments);
     }
     String text = printed.toString(StandardCharsets.UTF_8);
@@ -36,5 +35,14 @@ public record InProcessCommands(BiFunction<Terminal, String[], CommandLine> line
               .formatted(String.join(" ", arguments), code, text.strip()));
     }
     return text;
+  }
+
+  /// Overrides the connection settings in this process's environment, which are for other clusters.
+  private static @Nullable String defaultOf(OptionSpec option, String routers) {
+    return switch (option.longestName()) {
+      case "--router" -> routers;
+      case "--tls-ca", "--tls-cert", "--tls-key", "--user" -> "";
+      default -> null;
+    };
   }
 }

@@ -8,10 +8,13 @@ import io.halcyon.cli.output.Terminal;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 class ChaosOptionsTest {
   private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
@@ -51,5 +54,19 @@ class ChaosOptionsTest {
   void aWrongOptionIsNamedBeforeAnythingStarts(String arguments, String message) {
     assertThat(line.execute(("chaos " + arguments).split(" ", -1))).isEqualTo(2);
     assertThat(printed.toString(StandardCharsets.UTF_8)).contains(message);
+  }
+
+  @Test
+  void theOperatorsCommandsIgnoreTheCallersConnectionSettings() {
+    List<String> names = List.of("--router", "--tls-ca", "--tls-cert", "--tls-key", "--user");
+    CommandSpec spec = CommandSpec.wrapWithoutInspection((Runnable) () -> {});
+    names.forEach(name ->
+        spec.addOption(
+            OptionSpec.builder(name).type(String.class).defaultValue("inherited").build()));
+
+    var _ = new InProcessCommands((_, _) -> new CommandLine(spec)).run("r1:7400");
+
+    assertThat(names.stream().map(name -> spec.findOption(name).<String>getValue()))
+        .containsExactly("r1:7400", "", "", "", "");
   }
 }
