@@ -15,8 +15,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -129,6 +131,33 @@ class KvCommandsIT {
       assertThat(halcyon("kv", "export", "--prefix", "port/", copy.toString()).code()).isZero();
       assertThat(copy).hasSameTextualContentAs(file);
     }
+  }
+
+  @Test
+  void anImportedKeyExpiresWhenTheExportedOneDoes() throws IOException {
+    cluster.client().put("brief/a", "stays");
+    assertThat(halcyon("kv", "put", "brief/b", "goes", "--ttl=1h").code()).isZero();
+    Instant expiry = expiry("brief/b").orElseThrow();
+    for (String name : List.of("brief.jsonl", "brief.csv")) {
+      String file = directory.resolve(name).toString();
+      assertThat(halcyon("kv", "export", "--prefix=brief/", file).code()).isZero();
+
+      assertThat(halcyon("kv", "import", file, "--key-prefix=" + name, "--ttl=2h").code()).isZero();
+      assertThat(expiry(name + "brief/b").orElseThrow()).isBefore(expiry.plusSeconds(600));
+      assertThat(halcyon("kv", "import", file, "--key-prefix=" + name).code()).isZero();
+
+      assertThat(expiry(name + "brief/a")).isEmpty();
+      assertThat(expiry(name + "brief/b").orElseThrow())
+          .isBetween(expiry.minusSeconds(1), expiry.plusSeconds(600));
+    }
+    Path old = directory.resolve("old.csv");
+    Files.writeString(old, "key,value,expiresAt\nbrief/c,gone,2001-01-01T00:00:00Z\n");
+    assertThat(halcyon("kv", "import", old.toString()).err()).contains("1 records have expired");
+    assertThat(cluster.client().get("brief/c")).isEmpty();
+  }
+
+  private Optional<Instant> expiry(String key) {
+    return cluster.client().get(key).orElseThrow().expiresAt();
   }
 
   @Test

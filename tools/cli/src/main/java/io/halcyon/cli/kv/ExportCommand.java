@@ -4,12 +4,14 @@ import io.halcyon.cli.output.ByteCount;
 import io.halcyon.cli.output.Progress;
 import io.halcyon.cli.transfer.ExportFormat;
 import io.halcyon.cli.transfer.Exporter;
+import io.halcyon.client.Entry;
 import io.halcyon.client.Scan;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -59,8 +61,12 @@ final class ExportCommand implements Callable<Integer> {
     try (var lease = options.connect();
         var progress = new Progress(context.terminal(), "records");
         Writer writer = open()) {
+      boolean expiryColumn =
+          chosen != ExportFormat.JSONL
+              && anyExpires(lease.client().scan(scan.keysOnly()).iterator());
       Exporter.Result result =
-          Exporter.run(lease.client().scan(scan).iterator(), chosen, writer, progress);
+          Exporter.run(
+              lease.client().scan(scan).iterator(), chosen, expiryColumn, writer, progress);
       Duration took = progress.elapsed();
       progress.clear();
       context
@@ -71,6 +77,15 @@ final class ExportCommand implements Callable<Integer> {
               result.pairs(), ByteCount.show(result.bytes()), took.toMillis() / 1000.0);
       return 0;
     }
+  }
+
+  private static boolean anyExpires(Iterator<Entry> keys) {
+    while (keys.hasNext()) {
+      if (keys.next().expiresAt().isPresent()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private Writer open() throws IOException {

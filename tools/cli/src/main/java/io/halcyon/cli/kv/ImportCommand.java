@@ -102,7 +102,10 @@ final class ImportCommand implements Callable<Integer> {
       description = "Skip what is before this line.")
   private long fromLine;
 
-  @Option(names = "--ttl", paramLabel = "TIME", description = "Time to live of the imported keys.")
+  @Option(
+      names = "--ttl",
+      paramLabel = "TIME",
+      description = "Time to live of the imported keys, unless a record expires sooner.")
   private @Nullable String ttl;
 
   ImportCommand(KvContext context) {
@@ -177,13 +180,19 @@ final class ImportCommand implements Callable<Integer> {
                 .with("bytes", result.bytes())
                 .with("millis", took.toMillis())
                 .with("failedLine", result.problem() == null ? null : result.failedLine())
-                .with("problem", result.problem()),
+                .with("problem", result.problem())
+                .with("expired", result.expired()),
             "%,d records (%s) in %.1f s, %,d/s"
                 .formatted(
                     result.pairs(),
                     ByteCount.show(result.bytes()),
                     seconds,
                     (long) (result.pairs() / seconds)));
+    if (result.expired() > 0) {
+      context
+          .terminal()
+          .report("note: %,d records have expired, and are left out".formatted(result.expired()));
+    }
     if (result.problem() != null) {
       context.terminal().report("error: " + result.problem());
       context

@@ -11,16 +11,26 @@ import java.util.stream.IntStream;
 ///
 /// @param names the trimmed column names; empty for an unnamed column
 /// @param valueIndex the value column; -1 if all non-key columns together form the value
-record CsvHeader(List<String> names, int keyIndex, int valueIndex) {
+/// @param expiryIndex the column of a pair's expiry; -1 if there is none
+record CsvHeader(List<String> names, int keyIndex, int valueIndex, int expiryIndex) {
   private static final Pattern OUTER_BLANKS =
       Pattern.compile("^[\\s\\h]++|(?<![\\s\\h])[\\s\\h]++$");
 
-  /// @throws InvalidInputException if a column is missing, or a name is ambiguous
+  /// @throws InvalidInputException if a column is missing or has no use, or a name is ambiguous
   static CsvHeader of(List<String> cells, long line, KeyColumn keys) throws InvalidInputException {
     List<String> names = cells.stream().map(CsvHeader::name).toList();
     int key = column(names, keys.field(), line);
     if (keys.pairs()) {
-      return new CsvHeader(names, key, column(names, "value", line));
+      int expiry =
+          matches(names, Pair.EXPIRES_AT).isEmpty() ? -1 : column(names, Pair.EXPIRES_AT, line);
+      CsvHeader header = new CsvHeader(names, key, column(names, "value", line), expiry);
+      if (!header.unused().isEmpty()) {
+        throw new InvalidInputException(
+            line,
+            "the columns %s would be lost; remove them, or store whole rows with --key"
+                .formatted(header.unused()));
+      }
+      return header;
     }
     Set<String> seen = new HashSet<>();
     for (String name : names) {
@@ -28,7 +38,7 @@ record CsvHeader(List<String> names, int keyIndex, int valueIndex) {
         throw repeated(name, line);
       }
     }
-    return new CsvHeader(names, key, -1);
+    return new CsvHeader(names, key, -1, -1);
   }
 
   /// Returns the columns with exactly this name or, if there are none, with it in another case.
@@ -52,10 +62,10 @@ record CsvHeader(List<String> names, int keyIndex, int valueIndex) {
     return count;
   }
 
-  /// Returns the named columns that become neither key nor value.
-  List<String> unused() {
+  /// Returns the named columns that are no part of a pair.
+  private List<String> unused() {
     return IntStream.range(0, names.size())
-        .filter(i -> valueIndex >= 0 && i != keyIndex && i != valueIndex)
+        .filter(i -> i != keyIndex && i != valueIndex && i != expiryIndex)
         .mapToObj(names::get)
         .filter(name -> !name.isEmpty())
         .toList();

@@ -32,9 +32,6 @@ final class CsvRecords implements Records {
           .accept(
               "the header has a blank after each delimiter, so blanks around unquoted values are removed");
     }
-    if (!header.unused().isEmpty()) {
-      options.notes().accept("the columns " + header.unused() + " are not imported; see --key");
-    }
   }
 
   @Override
@@ -69,10 +66,18 @@ final class CsvRecords implements Records {
               "line %d looks like a row of totals; it is imported with the key \"%s\""
                   .formatted(rows.line(), options.keys().prefix() + key));
     }
+    for (int i = 0; i < fields.size(); i++) {
+      if (header.names().get(i).isEmpty() && i != header.keyIndex() && !fields.get(i).isBlank()) {
+        throw invalid("column " + (i + 1) + " has a value but no name; name it in the header");
+      }
+    }
     String value = options.keys().pairs() ? fields.get(header.valueIndex()) : json(fields);
     return new Pair(
         (options.keys().prefix() + key).getBytes(StandardCharsets.UTF_8),
-        value.getBytes(StandardCharsets.UTF_8));
+        value.getBytes(StandardCharsets.UTF_8),
+        header.expiryIndex() < 0
+            ? null
+            : Pair.expiry(fields.get(header.expiryIndex()), rows.line()));
   }
 
   private String json(List<String> fields) throws IOException {
@@ -81,13 +86,9 @@ final class CsvRecords implements Records {
       generator.writeStartObject();
       for (int i = 0; i < fields.size(); i++) {
         String name = header.names().get(i);
-        if (i == header.keyIndex() || (name.isEmpty() && fields.get(i).isBlank())) {
-          continue;
+        if (i != header.keyIndex() && !name.isEmpty()) {
+          generator.writeStringField(name, fields.get(i));
         }
-        if (name.isEmpty()) {
-          throw invalid("column " + (i + 1) + " has a value but no name; name it in the header");
-        }
-        generator.writeStringField(name, fields.get(i));
       }
       generator.writeEndObject();
     }

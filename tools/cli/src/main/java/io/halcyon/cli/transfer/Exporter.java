@@ -9,6 +9,7 @@ import io.halcyon.cli.output.Row;
 import io.halcyon.client.Entry;
 import java.io.IOException;
 import java.io.Writer;
+import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 
@@ -19,9 +20,14 @@ public final class Exporter {
 
   private Exporter() {}
 
+  /// @param expiryColumn whether CSV gets a third column, for the expiry
   /// @throws InvalidInputException if the format cannot hold a pair: CSV holds only UTF-8
   public static Result run(
-      Iterator<Entry> pairs, ExportFormat format, Writer file, Progress progress)
+      Iterator<Entry> pairs,
+      ExportFormat format,
+      boolean expiryColumn,
+      Writer file,
+      Progress progress)
       throws IOException {
     long count = 0;
     long bytes = 0;
@@ -32,7 +38,7 @@ public final class Exporter {
           case SPREADSHEET -> CsvOutput.forSpreadsheets(file);
         };
     if (csv != null) {
-      csv.write(List.of("key", "value"));
+      csv.write(expiryColumn ? List.of("key", "value", Pair.EXPIRES_AT) : List.of("key", "value"));
     }
     while (pairs.hasNext()) {
       Entry pair = pairs.next();
@@ -41,7 +47,7 @@ public final class Exporter {
       if (csv == null) {
         file.write(json(pair) + '\n');
       } else {
-        csv.write(List.of(text(pair.key(), count), text(pair.value(), count)));
+        csv.write(cells(pair, expiryColumn, count));
       }
       progress.at(count, -1);
     }
@@ -53,7 +59,22 @@ public final class Exporter {
     Row row = new Row();
     Bytes.TEXT.add(row, "key", pair.key());
     Bytes.TEXT.add(row, "value", pair.value());
+    pair.expiresAt().ifPresent(at -> row.with(Pair.EXPIRES_AT, at.toString()));
     return Printer.json(row);
+  }
+
+  private static List<String> cells(Entry pair, boolean expiryColumn, long line)
+      throws IOException {
+    String key = text(pair.key(), line);
+    String value = text(pair.value(), line);
+    if (expiryColumn) {
+      return List.of(key, value, pair.expiresAt().map(Instant::toString).orElse(""));
+    }
+    if (pair.expiresAt().isPresent()) {
+      throw new InvalidInputException(
+          line + 1, "a key has got an expiry since the header was written; export again");
+    }
+    return List.of(key, value);
   }
 
   private static String text(byte[] bytes, long line) throws IOException {

@@ -4,9 +4,12 @@ import io.halcyon.cli.input.InvalidInputException;
 import io.halcyon.cli.output.Progress;
 import io.halcyon.client.AsyncClient;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.SystemClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
@@ -28,9 +31,11 @@ public final class Importer {
   /// The result of an import.
   ///
   /// @param pairs the acknowledged pairs, excluding skipped ones
+  /// @param expired the pairs that were left out because their expiry has passed
   /// @param failedLine everything before this line is in the cluster; 0 if the import is complete
   /// @param problem the error at that line; null if there was none
-  public record Result(long pairs, long bytes, long failedLine, @Nullable String problem) {}
+  public record Result(
+      long pairs, long bytes, long expired, long failedLine, @Nullable String problem) {}
 
   private record Sent(long line, int bytes, CompletableFuture<?> answer) {}
 
@@ -41,8 +46,9 @@ public final class Importer {
   private long bytesInFlight;
   private long pairs;
   private long bytes;
+  private long expired;
 
-  /// @param ttl the time to live of each pair; zero for no expiry
+  /// @param ttl the longest time to live of a pair; zero for no limit
   public Importer(AsyncClient client, Duration ttl, Progress progress) {
     this.client = client;
     this.ttl = ttl;
@@ -70,7 +76,7 @@ public final class Importer {
 
   private Result end(long line, @Nullable String problem) throws InterruptedException {
     Result failed = settleWhile(() -> true);
-    return failed == null ? new Result(pairs, bytes, line, problem) : failed;
+    return failed == null ? new Result(pairs, bytes, expired, line, problem) : failed;
   }
 
   private @Nullable Result send(long line, Pair pair) throws InterruptedException {
@@ -80,11 +86,22 @@ public final class Importer {
             inFlight.size() >= IN_FLIGHT_MAX
                 || bytesInFlight + pair.bytes() > IN_FLIGHT_BYTES_MAX
                 || inFlight.containsKey(key));
-    if (failed == null) {
-      inFlight.put(key, new Sent(line, pair.bytes(), client.put(pair.key(), pair.value(), ttl)));
-      bytesInFlight += pair.bytes();
+    if (failed != null) {
+      return failed;
     }
-    return failed;
+    Duration life = ttl;
+    if (pair.expiresAt() != null) {
+      Instant now = Instant.ofEpochMilli(SystemClock.INSTANCE.wallMillis());
+      Duration left = Duration.between(now, pair.expiresAt()).truncatedTo(ChronoUnit.MILLIS);
+      if (!left.isPositive()) {
+        expired++;
+        return null;
+      }
+      life = ttl.isZero() || left.compareTo(ttl) < 0 ? left : ttl;
+    }
+    inFlight.put(key, new Sent(line, pair.bytes(), client.put(pair.key(), pair.value(), life)));
+    bytesInFlight += pair.bytes();
+    return null;
   }
 
   /// Waits for the oldest pairs while there are some and a condition holds; returns null unless one
@@ -96,7 +113,7 @@ public final class Importer {
         oldest.answer().get();
       } catch (ExecutionException e) {
         inFlight.values().forEach(later -> later.answer().cancel(false));
-        return new Result(pairs, bytes, oldest.line(), message(e));
+        return new Result(pairs, bytes, expired, oldest.line(), message(e));
       }
       bytesInFlight -= oldest.bytes();
       pairs++;

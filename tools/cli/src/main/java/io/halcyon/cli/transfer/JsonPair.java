@@ -9,12 +9,13 @@ import io.halcyon.cli.input.InvalidInputException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /// Converts one JSON object to a key-value pair. The object is either `{"key": …, "value": …}` as
-/// an export writes it (with `keyBase64` and `valueBase64` for binary data), or any object with one
-/// field as the key.
+/// an export writes it (with `keyBase64` and `valueBase64` for binary data, and `expiresAt`), or
+/// any object with one field as the key.
 final class JsonPair {
   private static final JsonFactory JSON = new JsonFactory();
 
@@ -22,6 +23,8 @@ final class JsonPair {
   private final long line;
   private byte @Nullable [] key;
   private byte @Nullable [] value;
+  private @Nullable Instant expiresAt;
+  private @Nullable String unknownField;
 
   /// @param line on which the object begins
   JsonPair(KeyColumn keys, long line) {
@@ -57,7 +60,12 @@ final class JsonPair {
     if (value == null) {
       throw invalid("no field \"value\"");
     }
-    return new Pair(key, value);
+    if (unknownField != null) {
+      throw invalid(
+          "field \"%s\" would be lost; remove it, or store whole records with --key"
+              .formatted(unknownField));
+    }
+    return new Pair(key, value, expiresAt);
   }
 
   private void field(JsonParser parser, String text) throws IOException {
@@ -72,7 +80,12 @@ final class JsonPair {
         throw invalid("more than one value");
       }
       value = field.equals("value") ? bytes(valueText(parser, token, text)) : binary(parser, field);
+    } else if (keys.pairs() && field.equals(Pair.EXPIRES_AT) && expiresAt == null) {
+      expiresAt = token == JsonToken.VALUE_NULL ? null : Pair.expiry(scalar(parser, field), line);
     } else {
+      if (keys.pairs() && unknownField == null) {
+        unknownField = field;
+      }
       parser.skipChildren();
     }
   }

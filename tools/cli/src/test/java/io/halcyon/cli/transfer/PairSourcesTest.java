@@ -27,12 +27,21 @@ class PairSourcesTest {
                 {"key":"a","value":"1"}
 
                 {"keyBase64":"/w==","valueBase64":"AAE="}
-                {"other":[1,{"x":2}],"value":{"n": [1, 2]},"key":"c"}
+                {"value":{"n": [1, 2]},"key":"c"}
                 {"key":7,"value":-1.50}
                 """,
                 FileFormat.JSONL,
                 PLAIN))
         .containsExactly("a=1", "\u00ff=\u0000\u0001", "c={\"n\": [1, 2]}", "7=-1.50");
+  }
+
+  @Test
+  void whatAPairCannotHoldIsRefused() {
+    assertMalformed(
+        "{\"key\":\"a\",\"value\":1,\"remark\":[]}", FileFormat.JSONL, "field \"remark\"");
+    assertMalformed("key,value,remark\na,1,x", FileFormat.CSV, "line 1: the columns [remark]");
+    assertMalformed("key,value,\na,1,\nb,2,x", FileFormat.CSV, "line 3: column 3 has a value");
+    assertMalformed("key,value,expiresAt\na,1,soon", FileFormat.CSV, "line 2: expiresAt");
   }
 
   @Test
