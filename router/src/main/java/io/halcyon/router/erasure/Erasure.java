@@ -27,6 +27,7 @@ import io.halcyon.sql.audit.AuditEvent;
 import io.halcyon.sql.audit.AuditOutcome;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.engine.maintenance.SqlErasure;
+import io.halcyon.sql.engine.maintenance.ViewChoices;
 import io.halcyon.sql.error.SqlError;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,6 +47,9 @@ import java.util.stream.Stream;
 /// Owned by one thread, except for {@link #cancel}.
 public final class Erasure {
   private static final int REASON_CHARS_MAX = 1_000;
+
+  /// The names of views are audited, so they are bounded like the reason.
+  private static final int REQUEST_BYTES_MAX = 32 << 10;
 
   /// The services that all erasures of a router use.
   ///
@@ -76,6 +80,10 @@ public final class Erasure {
     if (request.getReason().length() > REASON_CHARS_MAX) {
       throw new HalcyonException(
           new Failure.Invalid("the reason has more than " + REASON_CHARS_MAX + " characters"));
+    }
+    if (request.getSerializedSize() > REQUEST_BYTES_MAX) {
+      throw new HalcyonException(
+          new Failure.Invalid("too many views are named; name their schemas or databases"));
     }
     this.engine = services.engine();
     this.leases = services.leases();
@@ -131,6 +139,8 @@ public final class Erasure {
       throw e;
     } finally {
       details.put("released", released.toString());
+      details.put("refreshedViews", request.getRefreshViewsList().toString());
+      details.put("keptViews", request.getKeepViewsList().toString());
       attempt.end(outcome, details);
     }
   }
@@ -155,9 +165,13 @@ public final class Erasure {
     retryLoop.await(cluster::nodesDown);
 
     var sql = engine.erasure(retryLoop);
+    sql.choose(new ViewChoices(request.getRefreshViewsList(), request.getKeepViewsList()));
     awaitShadowStorage(sql);
     retryLoop.reportProgress("refreshing statistics and other derived data");
     sql.deleteCopies(requestedAt);
+    List<String> staleViews = sql.staleViews();
+    staleViews.forEach(
+        view -> retryLoop.reportProgress("not refreshed: materialized view " + view));
     awaitShadowStorage(sql);
     sql.recordDropped();
     for (long lease : retryLoop.call(leases::leasesInUse)) {
@@ -179,6 +193,7 @@ public final class Erasure {
     long generation = retryLoop.call(engine::now);
     retryLoop.await(() -> cluster.purgeFiles(generation, retryLoop::resetTimeout));
 
+    requireNone(staleViews);
     HistoryState history =
         retryLoop.call(
             () -> cluster.change(HistoryChange.newBuilder().setErasureCompleted(requestedAt)));
@@ -193,6 +208,16 @@ public final class Erasure {
         .addAllReleased(released)
         .addAllRemovedNodes(cluster.removedNodes())
         .build();
+  }
+
+  /// Fails last, so that one tenant's view does not delay the purge of everything else.
+  private static void requireNone(List<String> staleViews) {
+    if (!staleViews.isEmpty()) {
+      throw new HalcyonException(
+          new Failure.DeadlineExceeded(
+              "the erasure is incomplete: all else is purged, but materialized views may hold deleted data: %s. Name each in --refresh-views or --keep-views"
+                  .formatted(ErasureRetryLoop.summary(staleViews))));
+    }
   }
 
   private void awaitShadowStorage(SqlErasure sql) {

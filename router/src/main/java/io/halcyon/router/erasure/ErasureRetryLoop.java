@@ -63,7 +63,7 @@ final class ErasureRetryLoop implements SqlErasure.Retry {
     }
   }
 
-  private static String summary(List<String> obstacles) {
+  static String summary(List<String> obstacles) {
     int hidden = obstacles.size() - OBSTACLES_SHOWN;
     return hidden <= 0
         ? String.join("; ", obstacles)

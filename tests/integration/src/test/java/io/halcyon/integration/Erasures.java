@@ -16,7 +16,11 @@ public final class Erasures {
 
   /// Returns a request that does not wait for the users of old versions.
   public static EraseRequest.Builder forced() {
-    return EraseRequest.newBuilder().setForce(true).setGraceMillis(1_000).setWaitMillis(180_000);
+    return EraseRequest.newBuilder()
+        .addRefreshViews("*")
+        .setForce(true)
+        .setGraceMillis(1_000)
+        .setWaitMillis(180_000);
   }
 
   public static ErasureResult erase(EmbeddedCluster cluster) {

@@ -25,8 +25,11 @@ import io.halcyon.sql.settings.SettingValues;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.storage.TransactionOptions.Scope;
 import io.halcyon.sql.text.scalar.Calendar;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 
@@ -49,6 +52,11 @@ record ErasureDdl(
           SettingValues.MAX_STALENESS,
           "0");
 
+  private static final String DIFFERS = "U0001";
+
+  /// The classes of SQLSTATEs after which a comparison may succeed if it is repeated.
+  private static final Set<String> TRANSIENT = Set.of("08", "40", "57", "58", "72");
+
   private interface Work {
     /// @param name the table's qualified name
     void run(SqlSession session, DistributedEngineSession engine, String name);
@@ -66,6 +74,58 @@ record ErasureDdl(
           "materialized view",
           (session, _, name) -> run("REFRESH MATERIALIZED VIEW " + name, session));
     }
+  }
+
+  @Override
+  public Optional<String> staleness(int id) {
+    CatalogSnapshot catalog = catalogs.current();
+    if (!(catalog.find(id) instanceof TableDescriptor view)) {
+      return Optional.empty();
+    }
+    List<String> reasons = new ArrayList<>();
+    asOwner(
+        view,
+        catalog,
+        "materialized view",
+        (session, _, _) -> {
+          try {
+            run(comparison(id), session);
+          } catch (SqlError e) {
+            if (TRANSIENT.contains(e.sqlState().substring(0, 2))) {
+              throw e;
+            }
+            // The message of another error could quote deleted data, and would be audited.
+            reasons.add(
+                e.sqlState().equals(DIFFERS)
+                    ? "a refresh would change its rows"
+                    : "its query fails with SQLSTATE " + e.sqlState());
+          }
+        });
+    return reasons.stream().findFirst();
+  }
+
+  /// Fails unless the view with an OID has the rows of its query. It compares their texts, because
+  /// not every type has an equality, and equal values can differ.
+  private static String comparison(int oid) {
+    return """
+    BEGIN READ ONLY;
+    SET LOCAL extra_float_digits = 1;
+    DO $$
+    DECLARE
+      differs boolean;
+    BEGIN
+      EXECUTE 'SELECT EXISTS (SELECT FROM (SELECT pg_catalog.md5(ROW(v.*)::text), 1 FROM '
+        || %1$d::regclass::text || ' v UNION ALL SELECT pg_catalog.md5(ROW(q.*)::text), -1 FROM ('
+        || pg_catalog.rtrim(pg_catalog.pg_get_viewdef(%1$d::oid), ';')
+        || ') q) both_sides (digest, n) GROUP BY digest HAVING pg_catalog.sum(n) <> 0)'
+        INTO differs;
+      IF differs THEN
+        RAISE SQLSTATE '%2$s';
+      END IF;
+    END $$;
+    COMMIT
+    """
+        .formatted(oid, DIFFERS);
   }
 
   @Override

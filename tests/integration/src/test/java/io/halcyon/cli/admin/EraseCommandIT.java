@@ -127,6 +127,24 @@ class EraseCommandIT {
   }
 
   @Test
+  void aStaleMaterializedViewIsNamedAndFailsTheErasure() {
+    String setUp =
+        "create table stock as select 100 as n; create materialized view year_end as table stock;"
+            + " update stock set n = 7";
+    assertThat(halcyon("sql -e", setUp).code()).isZero();
+    try {
+      Run refused = halcyon("admin erase --grace=1s --force");
+
+      assertThat(refused.code()).isEqualTo(1);
+      assertThat(refused.err()).contains("halcyon.public.year_end", "--refresh-views");
+      assertThat(halcyon("admin erase --grace=1s --force --keep-views=halcyon").code()).isZero();
+      assertThat(halcyon("sql -e", "table year_end").out()).contains("100");
+    } finally {
+      assertThat(halcyon("sql -e", "drop table stock cascade").code()).isZero();
+    }
+  }
+
+  @Test
   void aProtectionIsReleasedByItsListedName() {
     assertThat(feed("retired").code()).isZero();
     String listed = halcyon("admin history protections -o json").out();

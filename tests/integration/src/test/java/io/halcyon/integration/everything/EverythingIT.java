@@ -433,7 +433,7 @@ class EverythingIT {
     source.run("ANALYZE");
     assertThat(FileSearch.filesContaining(cluster.directory(), SampleTable.DROPPED)).isNotEmpty();
 
-    halcyon(cluster, "admin erase --grace=1s --force");
+    halcyon(cluster, "admin erase --grace=1s --force --refresh-views=*");
 
     assertThat(FileSearch.filesContaining(cluster.directory(), SampleTable.DROPPED)).isEmpty();
     assertHolds(expected, cluster, DATABASE);

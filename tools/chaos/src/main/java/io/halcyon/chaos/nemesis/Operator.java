@@ -196,7 +196,8 @@ final class Operator {
   }
 
   /// Erases by force, because killed routers leave their protected timestamps behind for ten
-  /// minutes. They also leave unfinished loads behind, for which the command correctly fails.
+  /// minutes. They also leave unfinished loads behind, for which the command correctly fails, as it
+  /// does for a stale materialized view of the user's application.
   void erase() {
     if (continuous != null) {
       // Force ends the history that the continuous backup needs: check it, and start another later.
@@ -207,7 +208,9 @@ final class Operator {
       cluster.operate(
           "admin", "erase", "--force", "--grace=" + ERASURE_GRACE.toSeconds() + "s", wait);
     } catch (IllegalStateException e) {
-      if (!String.valueOf(e.getMessage()).contains("incomplete: an earlier load")) {
+      String message = String.valueOf(e.getMessage());
+      if (!message.contains("incomplete: an earlier load")
+          && !message.contains("incomplete: all else is purged")) {
         throw e;
       }
     }

@@ -12,6 +12,8 @@ import io.halcyon.proto.v1.BackupRecord;
 import io.halcyon.proto.v1.EraseRequest;
 import io.halcyon.proto.v1.ErasureResult;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -24,7 +26,7 @@ import picocli.CommandLine.Option;
     header = "Purges all deleted and overwritten data from the disks of all nodes.",
     description = {
       "Removes old versions, rewrites all store files and purges the Raft logs, while the cluster goes on serving. Earlier states cannot be read afterwards.",
-      "Exit code 0 only if every replica is purged. It can be run again at any time."
+      "Exit code 0 only if every replica is purged, and every materialized view is current, refreshed or kept. It can be run again at any time."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -59,6 +61,20 @@ final class EraseCommand implements Callable<Integer> {
           "How long to wait for any one obstacle, such as a node that is down (${DEFAULT-VALUE}).")
   private Duration wait = Duration.ZERO;
 
+  @Option(
+      names = "--refresh-views",
+      paramLabel = "NAME",
+      description =
+          "Refresh these materialized views: DATABASE, DATABASE.SCHEMA, DATABASE.SCHEMA.VIEW or *. Repeatable.")
+  private List<String> refreshViews = new ArrayList<>();
+
+  @Option(
+      names = "--keep-views",
+      paramLabel = "NAME",
+      description =
+          "Leave these materialized views as they are, even if they hold deleted data. Repeatable.")
+  private List<String> keepViews = new ArrayList<>();
+
   EraseCommand(Terminal terminal) {
     this.terminal = terminal;
   }
@@ -72,6 +88,8 @@ final class EraseCommand implements Callable<Integer> {
         EraseRequest.newBuilder()
             .setReason(reason)
             .setForce(force)
+            .addAllRefreshViews(refreshViews)
+            .addAllKeepViews(keepViews)
             .setGraceMillis(TimeUnit.MILLISECONDS.convert(grace))
             .setWaitMillis(TimeUnit.MILLISECONDS.convert(wait))
             .build();

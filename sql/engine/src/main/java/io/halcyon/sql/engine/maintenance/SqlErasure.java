@@ -1,5 +1,7 @@
 package io.halcyon.sql.engine.maintenance;
 
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
@@ -30,9 +32,15 @@ import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.scan.MovedRows;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -61,6 +69,11 @@ public final class SqlErasure {
     /// Refreshes a materialized view, unless it is unpopulated.
     void refresh(int id);
 
+    /// Compares a populated materialized view with its query, and changes nothing.
+    ///
+    /// @return why it may hold deleted data; empty if a refresh would leave its rows as they are
+    Optional<String> staleness(int id);
+
     /// Trains a table's vector indexes on its current rows.
     void retrain(int id);
 
@@ -82,6 +95,8 @@ public final class SqlErasure {
   private final Set<Integer> finishedDatabases = new HashSet<>();
   private List<UnreferencedStorage> dropped = List.of();
   private boolean hasStripped;
+  private ViewChoices views = ViewChoices.NONE;
+  private final SortedMap<String, String> staleViews = new TreeMap<>();
 
   public SqlErasure(
       Storage storage,
@@ -116,6 +131,27 @@ public final class SqlErasure {
     }
     var _ = maintenance.removeUnused();
     return !Collections.disjoint(shadowIds, currentShadowIds());
+  }
+
+  /// Sets what {@link #deleteCopies} does with materialized views. By default it changes none.
+  ///
+  /// @throws HalcyonException with `Invalid` if a view to keep does not exist
+  public void choose(ViewChoices choices) {
+    List<String> unmatched =
+        choices.kept().isEmpty() ? List.of() : choices.unmatched(retry.call(catalogs::current));
+    if (!unmatched.isEmpty()) {
+      throw new HalcyonException(
+          new Failure.Invalid("no materialized view matches " + String.join(", ", unmatched)));
+    }
+    views = choices;
+  }
+
+  /// Returns the materialized views that may hold deleted data, and were chosen neither to be
+  /// refreshed nor to be kept. Each is a name with a reason.
+  public List<String> staleViews() {
+    return staleViews.entrySet().stream()
+        .map(view -> "%s (%s)".formatted(view.getKey(), view.getValue()))
+        .toList();
   }
 
   /// Deletes or replaces derived data in ordinary transactions, and records the dropped tables and
@@ -193,10 +229,10 @@ public final class SqlErasure {
   /// Materialized views, centroids and missing values are copies of what rows once held.
   private void rebuildDerivedTables() {
     CatalogSnapshot catalog = retry.call(catalogs::current);
-    Set<Integer> visited = new HashSet<>();
+    Map<Integer, Boolean> visited = new HashMap<>();
     for (Descriptor each : catalog.all()) {
       if (each instanceof TableDescriptor table && !isFinished(table, catalog)) {
-        refreshAfterItsSources(table.id(), catalog, visited);
+        var _ = remainsStale(table.id(), catalog, visited);
         if (!table.partitioned() && Lists.any(table.indexes(), index -> index.vector() != null)) {
           retry.run(() -> ddl.retrain(table.id()));
         }
@@ -207,11 +243,41 @@ public final class SqlErasure {
     }
   }
 
-  private void refreshAfterItsSources(int id, CatalogSnapshot catalog, Set<Integer> visited) {
-    if (catalog.find(id) instanceof Relation view && view.query() != null && visited.add(id)) {
-      view.uses().forEach(source -> refreshAfterItsSources(source, catalog, visited));
-      retry.run(() -> ddl.refresh(id));
+  /// Refreshes or compares a view, after its sources. One that reads a stale view is stale too,
+  /// because it agrees with its query only until that view is refreshed.
+  private boolean remainsStale(int id, CatalogSnapshot catalog, Map<Integer, Boolean> visited) {
+    if (!(catalog.find(id) instanceof Relation view) || view.query() == null) {
+      return false;
     }
+    Boolean known = visited.putIfAbsent(id, false);
+    if (known != null) {
+      return known;
+    }
+    boolean stale = false;
+    for (int source : view.uses()) {
+      stale |= remainsStale(source, catalog, visited);
+    }
+    if (view instanceof TableDescriptor stored) {
+      stale = remainsStale(stored, ViewChoices.name(stored, catalog), stale);
+    }
+    visited.put(id, stale);
+    return stale;
+  }
+
+  private boolean remainsStale(TableDescriptor view, String name, boolean readsStale) {
+    if (views.keeps(name) || !Objects.requireNonNull(view.materialized()).populated()) {
+      return false;
+    }
+    if (views.refreshes(name)) {
+      retry.run(() -> ddl.refresh(view.id()));
+      return readsStale;
+    }
+    Optional<String> reason =
+        readsStale
+            ? Optional.of("it reads another of these")
+            : retry.call(() -> ddl.staleness(view.id()));
+    reason.ifPresent(text -> staleViews.put(name, text));
+    return reason.isPresent();
   }
 
   private void removeUnusedMissingValues(int id) {

@@ -34,7 +34,16 @@ class SqlErasureTest {
   private final DistributedSqlEngine engine = new EngineRunner(sql.storage).engine;
 
   private SqlErasure erasure() {
-    return engine.erasure(Supplier::get);
+    SqlErasure erasure = engine.erasure(Supplier::get);
+    erasure.choose(new ViewChoices(List.of("*"), List.of()));
+    return erasure;
+  }
+
+  private List<String> staleViews(ViewChoices choices) {
+    SqlErasure erasure = engine.erasure(Supplier::get);
+    erasure.choose(choices);
+    erasure.deleteCopies(engine.now());
+    return erasure.staleViews();
   }
 
   /// Erases, and returns the stored keys and values. Dropped storage is removed too.
@@ -78,6 +87,35 @@ class SqlErasureTest {
     erasure.removeDropped(engine.now());
     assertThat(moved).isTrue();
     assertThat(stored()).doesNotContain("secret");
+  }
+
+  @Test
+  void aMaterializedViewThatWouldChangeIsNamedAndRefreshedOnlyOnRequest() {
+    sql.run(
+        """
+        create table t as select 100 as n; create materialized view "Year end" as table t;
+        create materialized view latest as table t; create view between_them as table latest;
+        create materialized view copy as table between_them;
+        create materialized view broken as select 1 / (n - 7) from t;
+        create materialized view same as select '{}'::json as v, null as q, count(*) from t;
+        create materialized view empty as table t with no data; update t set n = 7
+        """);
+    String rows = "select * from \"Year end\", latest, copy";
+    String yearEnd = "halcyon.public.\"Year end\"";
+
+    assertThat(staleViews(ViewChoices.NONE))
+        .containsExactly(
+            yearEnd + " (a refresh would change its rows)",
+            "halcyon.public.broken (its query fails with SQLSTATE 22012)",
+            "halcyon.public.copy (it reads another of these)",
+            "halcyon.public.latest (a refresh would change its rows)");
+    assertThatThrownBy(() -> staleViews(new ViewChoices(List.of("*"), List.of("halcyon.pub"))))
+        .hasMessageContaining("no materialized view matches halcyon.pub");
+    assertThat(sql.run(rows)).containsExactly("100,100,100");
+
+    List<String> kept = List.of(yearEnd, "halcyon.public.broken");
+    assertThat(staleViews(new ViewChoices(List.of("halcyon"), kept))).isEmpty();
+    assertThat(sql.run(rows)).containsExactly("100,7,7");
   }
 
   @Test
