@@ -76,6 +76,7 @@ final class FirstElection {
     try {
       replica
           .getRaftServer()
+          .getServerRpc()
           .startLeaderElection(
               ElectionRequests.timeoutNow(replica, replica.getId(), replica.getId(), last));
     } catch (IOException e) {

@@ -12,6 +12,7 @@ import io.halcyon.raftstorage.entry.Ingestion;
 import io.halcyon.raftstorage.entry.SstFile;
 import io.halcyon.raftstorage.log.LogStatus;
 import io.halcyon.raftstorage.log.ReplicatedLog;
+import io.halcyon.raftstorage.ratis.internal.PendingTransfer;
 import io.halcyon.raftstorage.ratis.rpc.ElectionRequests;
 import io.halcyon.raftstorage.ratis.rpc.FileReplication;
 import java.io.IOException;
@@ -204,7 +205,9 @@ final class RatisLog implements ReplicatedLog {
             host.nextCall(),
             GroupNames.peer(target),
             host.clock().stretch(host.config().requestTimeout().toNanos()) / 1_000_000);
-    return toCompletion(trySubmit(() -> host.server().transferLeadershipAsync(request)));
+    return toCompletion(
+        trySubmit(() -> host.server().transferLeadershipAsync(request))
+            .whenComplete((_, _) -> PendingTransfer.clearIfEnded(division)));
   }
 
   @Override

@@ -22,8 +22,10 @@ import io.halcyon.raftstorage.ratis.internal.ApplyThread;
 import io.halcyon.raftstorage.ratis.internal.LargeBufferPool;
 import io.halcyon.raftstorage.ratis.internal.PendingLimit;
 import io.halcyon.raftstorage.ratis.internal.RatisInternals;
+import io.halcyon.raftstorage.ratis.internal.SegmentCache;
 import io.halcyon.raftstorage.ratis.internal.WriteBuffer;
 import io.halcyon.raftstorage.ratis.rpc.ElectionEligibility;
+import io.halcyon.raftstorage.ratis.rpc.HalcyonRpcType;
 import io.halcyon.raftstorage.ratis.rpc.LogReadListener;
 import io.halcyon.raftstorage.ratis.rpc.StagedFileOwner;
 import java.io.IOException;
@@ -94,6 +96,7 @@ final class ShardStateMachine extends BaseStateMachine
   private volatile @Nullable SegmentSyncs syncs;
   private volatile @Nullable MembersFile membersFile;
   private volatile @Nullable SyncMark syncMark;
+  private volatile @Nullable SegmentCache cache;
 
   /// The position that counts as applied and durable while the store is empty.
   private volatile AppliedPosition replayStart = ReplayStart.BEFORE_ENTRY_ZERO;
@@ -149,7 +152,9 @@ final class ShardStateMachine extends BaseStateMachine
         e -> failAndClose(new Failure.Unavailable("term and vote cannot be written: " + e)));
     getLifeCycle().transition(LifeCycle.State.STARTING);
     getLifeCycle().transition(LifeCycle.State.RUNNING);
+    HalcyonRpcType.orderElections(server.getDivision(groupId));
     RaftLog raftLog = RatisInternals.openLog(server.getDivision(groupId));
+    cache = new SegmentCache(raftLog);
     WriteBuffer.install(raftLog, buffers);
     syncs = new SegmentSyncs(raftLog, directorySync);
   }
@@ -562,6 +567,8 @@ final class ShardStateMachine extends BaseStateMachine
     RaftServer.Division own = division;
     if (own != null && watchdog.suspectsStall()) {
       ApplyThread.stop(own);
+    } else if (own != null) {
+      ApplyThread.stopSoon(own);
     }
   }
 
@@ -574,6 +581,8 @@ final class ShardStateMachine extends BaseStateMachine
     if (mark != null) {
       mark.close();
     }
+    // Ratis closes the log next.
+    Optional.ofNullable(cache).ifPresent(SegmentCache::stopEvicting);
     storeDir.close();
   }
 

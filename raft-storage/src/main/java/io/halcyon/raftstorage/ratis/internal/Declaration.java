@@ -4,6 +4,8 @@ import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// How Halcyon expects a class of Ratis to declare an instance field or method.
@@ -24,12 +26,21 @@ record Declaration(String owner, String name, String type) {
   }
 
   /// Returns the method, made accessible; null if the class does not declare it with that type.
-  @Nullable Method findMethod(Class<?>... parameters) {
+  ///
+  /// @param parameters the binary names of the parameters' types
+  @Nullable Method findMethod(String... parameters) {
     try {
-      Method method = ownerClass().getDeclaredMethod(name, parameters);
-      return usable(method, method.getModifiers(), method.getGenericReturnType().getTypeName())
-          ? method
-          : null;
+      return Stream.of(ownerClass().getDeclaredMethods())
+          .filter(method -> method.getName().equals(name))
+          .filter(method ->
+              Stream.of(method.getParameterTypes())
+                  .map(Class::getName)
+                  .toList()
+                  .equals(List.of(parameters)))
+          .filter(method ->
+              usable(method, method.getModifiers(), method.getGenericReturnType().getTypeName()))
+          .findAny()
+          .orElse(null);
     } catch (ReflectiveOperationException | TypeNotPresentException | NoClassDefFoundError _) {
       return null; // RatisInternals.verify reports it
     }

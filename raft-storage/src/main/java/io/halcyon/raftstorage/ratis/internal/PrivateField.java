@@ -1,6 +1,7 @@
 package io.halcyon.raftstorage.ratis.internal;
 
 import static io.halcyon.raftstorage.ratis.internal.RatisPackages.LOG;
+import static io.halcyon.raftstorage.ratis.internal.RatisPackages.METRICS;
 import static io.halcyon.raftstorage.ratis.internal.RatisPackages.SERVER;
 import static io.halcyon.raftstorage.ratis.internal.RatisPackages.STORAGE;
 import static io.halcyon.raftstorage.ratis.internal.RatisPackages.UTIL;
@@ -20,6 +21,31 @@ enum PrivateField {
       "org.apache.ratis.server.DivisionProperties"),
   DIVISION_STARTED(
       SERVER + "RaftServerImpl", "startComplete", "java.util.concurrent.atomic.AtomicBoolean"),
+  DIVISION_ELECTION_METRICS(
+      SERVER + "RaftServerImpl", "leaderElectionMetrics", METRICS + "LeaderElectionMetrics"),
+  DIVISION_TRANSFER(SERVER + "RaftServerImpl", "transferLeadership", SERVER + "TransferLeadership"),
+  METRICS_ELECTION_TIMER(
+      METRICS + "LeaderElectionMetrics", "electionTime", "org.apache.ratis.metrics.Timekeeper"),
+  ROLE_ELECTION(
+      SERVER + "RoleInfo",
+      "leaderElection",
+      "java.util.concurrent.atomic.AtomicReference<" + SERVER + "LeaderElection>"),
+  ELECTION_SERVER(SERVER + "LeaderElection", "server", SERVER + "LeaderElection$ServerInterface"),
+  ELECTION_THREAD(SERVER + "LeaderElection", "daemon", UTIL + "Daemon"),
+  ELECTION_STOPPED(
+      SERVER + "LeaderElection",
+      "stopped",
+      "java.util.concurrent.CompletableFuture<java.lang.Void>"),
+  TRANSFER_PENDING(
+      SERVER + "TransferLeadership",
+      "pending",
+      "java.util.concurrent.atomic.AtomicReference<"
+          + SERVER
+          + "TransferLeadership$PendingRequest>"),
+  TRANSFER_REPLY(
+      SERVER + "TransferLeadership$PendingRequest",
+      "replyFuture",
+      "java.util.concurrent.CompletableFuture<org.apache.ratis.protocol.RaftClientReply>"),
   STATE_LOG(
       SERVER + "ServerState",
       "log",
@@ -41,6 +67,7 @@ enum PrivateField {
       "resources",
       "java.util.List<" + UTIL + "ResourceSemaphore>"),
   LOG_CACHE(LOG + "SegmentedRaftLog", "cache", LOG + "SegmentedRaftLogCache"),
+  LOG_EVICTION(LOG + "SegmentedRaftLog", "cacheEviction", UTIL + "AwaitToRun"),
   LOG_WORKER(LOG + "SegmentedRaftLog", "fileLogWorker", LOG + "SegmentedRaftLogWorker"),
   LOG_SEGMENT_BYTES_MAX(LOG + "SegmentedRaftLog", "segmentMaxSize", "long"),
   CACHE_OPEN_SEGMENT(LOG + "SegmentedRaftLogCache", "openSegment", LOG + "LogSegment"),

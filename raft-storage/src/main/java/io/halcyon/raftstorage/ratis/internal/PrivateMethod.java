@@ -6,17 +6,29 @@ import static io.halcyon.raftstorage.ratis.internal.RatisPackages.SERVER;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Every method that Halcyon calls although Ratis does not export it. {@link RatisInternals#verify}
-/// checks them all.
+/// Every method that Halcyon calls or intercepts although Ratis does not export it. {@link
+/// RatisInternals#verify} checks them all.
 enum PrivateMethod {
   STATE_UPDATER(SERVER + "ServerState", "getStateMachineUpdater", SERVER + "StateMachineUpdater"),
-  STATE_UPDATE_CONFIGURATION(SERVER + "ServerState", "updateConfiguration", "void", List.class),
+  STATE_UPDATE_CONFIGURATION(
+      SERVER + "ServerState", "updateConfiguration", "void", "java.util.List"),
   ROLE_LEADER_STATE(
       SERVER + "RoleInfo", "getLeaderState", "java.util.Optional<" + SERVER + "LeaderStateImpl>"),
+  ELECTION_BEGIN(
+      SERVER + "LeaderElection$ServerInterface",
+      "initElection",
+      SERVER + "LeaderElection$ConfAndTerm",
+      SERVER + "LeaderElection$Phase"),
+  ELECTION_WON(SERVER + "LeaderElection$ServerInterface", "changeToLeader", "void"),
+  ELECTION_LOST(
+      SERVER + "LeaderElection$ServerInterface",
+      "rejected",
+      "void",
+      "long",
+      SERVER + "LeaderElection$ResultAndTerm"),
   FOLLOWER_CATCH_UP(SERVER + "FollowerInfoImpl", "catchUp", "void"),
   WORKER_EVICTABLE_INDEX(LOG + "SegmentedRaftLogWorker", "getSafeCacheEvictIndex", "long"),
   SEGMENT_EVICT(LOG + "LogSegment", "evictCache", "void"),
@@ -29,13 +41,17 @@ enum PrivateMethod {
   @SuppressWarnings("ImmutableEnumChecker") // not changed after it is made accessible
   private final @Nullable Method method;
 
-  PrivateMethod(String owner, String name, String returnType, Class<?>... parameters) {
+  PrivateMethod(String owner, String name, String returnType, String... parameters) {
     this.declaration = new Declaration(owner, name, returnType);
     this.method = declaration.findMethod(parameters);
   }
 
   boolean exists() {
     return method != null;
+  }
+
+  boolean is(Method called) {
+    return called.equals(method);
   }
 
   /// Calls a method that returns a value.

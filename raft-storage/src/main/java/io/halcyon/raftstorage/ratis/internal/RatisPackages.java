@@ -4,6 +4,7 @@ package io.halcyon.raftstorage.ratis.internal;
 final class RatisPackages {
   static final String SERVER = "org.apache.ratis.server.impl.";
   static final String LOG = "org.apache.ratis.server.raftlog.segmented.";
+  static final String METRICS = "org.apache.ratis.server.metrics.";
   static final String STORAGE = "org.apache.ratis.server.storage.";
   static final String UTIL = "org.apache.ratis.util.";
 

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogBase;
+import org.apache.ratis.util.AwaitToRun;
 
 /// Measures and evicts the entries that a log keeps on the heap: those of its open segment, and of
 /// some closed ones (docs/internals/raft-and-ratis.md#workarounds). Ratis limits them only for each
@@ -11,7 +12,8 @@ import org.apache.ratis.server.raftlog.RaftLogBase;
 ///
 /// Thread-safe.
 ///
-/// Without its workaround for Ratis, this test fails:
+/// Without its workarounds for Ratis, these tests fail:
+/// - `StalledApplyIT#theEvictionThreadEndsBeforeTheLogTakesItsLockToClose`
 /// - `LogMemoryIT#logsTogetherStayWithinTheirPartOfTheHeap`
 public final class SegmentCache {
   /// The objects of a cached entry, beside its bytes.
@@ -23,6 +25,12 @@ public final class SegmentCache {
   public SegmentCache(RaftLog log) {
     this.log = (RaftLogBase) log;
     this.cache = PrivateField.LOG_CACHE.get(log);
+  }
+
+  /// Ends Ratis's eviction thread. Closing the log would wait for it while holding a lock that the
+  /// thread may need.
+  public void stopEvicting() {
+    ((AwaitToRun) PrivateField.LOG_EVICTION.get(log)).close();
   }
 
   /// Returns an estimate of the heap that the entries of all segments take.

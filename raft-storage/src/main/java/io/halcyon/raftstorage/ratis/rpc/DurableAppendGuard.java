@@ -22,11 +22,13 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /// entry because the first response was slow, Ratis would acknowledge it from memory.
 ///
 /// There is one instance per opening of a replica. Only the holder of the replica's {@link
-/// AppendSerializer} calls {@link #append} and {@link #handleSnapshotNotice}. Any thread may call
-/// {@link #isWriting}.
+/// ReplicaSerializer} calls {@link #append} and {@link #handleSnapshotNotice}. Any thread may call
+/// {@link #writing}.
 ///
 /// Without its workarounds for Ratis, these tests fail:
 /// - `DurableAppendGuardIT#anEntryThatIsSentAgainIsNotConfirmedFromMemory`
+/// - `TermOrderTest#anAppendIsNotAcknowledgedAfterItsTermHasEnded`
+/// - `TermOrderTest#aCheckpointIsNotInstalledWhileEntriesWaitForTheDisk`
 /// - `HalcyonRpcIT#aReplicaTakesNoNoticeToFetchASnapshotBeforeItHasStarted`
 /// - `LongFetchIT#aNoticeSavesItsMembersWithoutWritingRatissFile`
 final class DurableAppendGuard {
@@ -61,16 +63,21 @@ final class DurableAppendGuard {
     return started.getAsBoolean();
   }
 
-  /// Returns whether a change from a leader is still being written to disk. The change may be a
+  /// Completes when the last change from a leader has been written to disk. The change may be a
   /// truncation. Until that completes, Ratis's flush index refers to the entries being removed.
-  boolean isWriting() {
-    return !writing.isDone();
+  CompletableFuture<?> writing() {
+    return writing;
   }
 
   /// Passes a snapshot notice to Ratis. During a fetch, Ratis would reject all notices from a
   /// leader whose log begins earlier, and never install the snapshot.
   InstallSnapshotReplyProto handleSnapshotNotice(InstallSnapshotRequestProto request)
       throws IOException {
+    TermIndex last = division.getRaftLog().getLastEntryTermIndex();
+    if (last != null && !isOnDisk(last)) {
+      // Any notice may install a snapshot, which empties the log writer's queue.
+      throw new IOException(last + " is still being written");
+    }
     InstallSnapshotRequestProto.Builder notice =
         request.toBuilder().clearLastRaftConfigurationLogEntryProto();
     var first = notice.getNotificationBuilder().getFirstAvailableTermIndexBuilder();
@@ -106,17 +113,17 @@ final class DurableAppendGuard {
 
   private boolean isOnDisk(TermIndex entry) {
     RaftLog log = division.getRaftLog();
-    return !isWriting() && log.contains(entry) && log.getFlushIndex() >= entry.getIndex();
+    return writing.isDone() && log.contains(entry) && log.getFlushIndex() >= entry.getIndex();
   }
 
   /// Passes an append to Ratis. The response fails if it would acknowledge entries that are not on
-  /// disk, and the leader then retries.
+  /// disk, and the leader then retries. It acknowledges nothing once a later term has begun.
   CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
       throws IOException {
     RaftServer server = division.getRaftServer();
     knownCommit.note(request);
     if (request.getEntriesCount() == 0) {
-      return server.appendEntriesAsync(request);
+      return server.appendEntriesAsync(request).thenApply(reply -> inCurrentTerm(request, reply));
     }
     FileReplication.claimFiles(division, request.getEntriesList());
     RaftLog log = division.getRaftLog();
@@ -124,16 +131,30 @@ final class DurableAppendGuard {
     TermIndex before = log.getLastEntryTermIndex();
     CompletableFuture<AppendEntriesReplyProto> response = server.appendEntriesAsync(request);
     boolean changed = !last.equals(before) && last.equals(log.getLastEntryTermIndex());
-    boolean overtakes = !changed && isWriting();
+    boolean overtakes = !changed && !writing.isDone();
     if (changed) {
       writing = response;
     }
-    return response.thenApply(reply -> {
+    return response.thenApply(written -> {
+      AppendEntriesReplyProto reply = inCurrentTerm(request, written);
       if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS
           && (overtakes || log.getFlushIndex() < reply.getMatchIndex())) {
         throw new CompletionException(new IOException(last + " is not on the disk yet"));
       }
       return reply;
     });
+  }
+
+  private AppendEntriesReplyProto inCurrentTerm(
+      AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
+    long term = division.getInfo().getCurrentTerm();
+    return term <= request.getLeaderTerm()
+        ? reply
+        : reply.toBuilder()
+            .setServerReply(reply.getServerReply().toBuilder().setSuccess(false))
+            .setResult(AppendEntriesReplyProto.AppendResult.NOT_LEADER)
+            .setMatchIndex(RaftLog.INVALID_LOG_INDEX)
+            .setTerm(term)
+            .build();
   }
 }

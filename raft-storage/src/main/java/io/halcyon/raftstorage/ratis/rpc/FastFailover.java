@@ -131,11 +131,9 @@ final class FastFailover {
   /// once the term of the last entry is over.
   private void startElection(RaftServer.Division replica, TermIndex last) throws IOException {
     RaftPeerId leader = replica.getInfo().getLeaderId();
-    // A replica with a pending log truncation would, as leader, rely on a wrong flush index.
-    // Ratis's timer waits for the truncation too.
-    if (leader != null && !rpc.inbound().isWriting(replica.getMemberId().getGroupId())) {
-      server.startLeaderElection(
-          ElectionRequests.timeoutNow(replica, leader, server.getId(), last));
+    // A replica whose disk is behind could win, but not lead yet. Ratis's timer waits too.
+    if (leader != null && rpc.inbound().writing(replica.getMemberId().getGroupId()).isDone()) {
+      rpc.startLeaderElection(ElectionRequests.timeoutNow(replica, leader, server.getId(), last));
     }
   }
 }

@@ -5,6 +5,7 @@ import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 
 /// Selects the RPC over {@link PeerTransport} for a Ratis server.
@@ -25,7 +26,7 @@ public final class HalcyonRpcType implements RpcType {
   ///
   /// Also lets followers append on the calling thread. By default Ratis delays each append until
   /// the previous one is on disk, with two thread hand-offs, which keeps pipelined appends from
-  /// sharing an fsync. Instead, {@link AppendSerializer} preserves the order of appends, and {@link
+  /// sharing an fsync. Instead, {@link ReplicaSerializer} orders appends and votes, and {@link
   /// DurableAppendGuard} ensures that only entries on disk are acknowledged.
   public static void select(
       RaftProperties properties,
@@ -39,6 +40,11 @@ public final class HalcyonRpcType implements RpcType {
     parameters.put(TRANSPORT, transport, PeerTransport.class);
     parameters.put(CONFIG, config, RaftRpcConfig.class);
     parameters.put(COUNTERS, counters, RaftRpcCounters.class);
+  }
+
+  /// Orders a replica's own elections with its messages. Must be called before the replica starts.
+  public static void orderElections(RaftServer.Division division) {
+    ((PeerRaftRpc) division.getRaftServer().getServerRpc()).inbound().orderElections(division);
   }
 
   @Override

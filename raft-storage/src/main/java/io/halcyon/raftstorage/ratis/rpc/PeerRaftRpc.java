@@ -256,9 +256,13 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
     return reply.getLastEntry().getTerm() > 0 ? reply : reply.toBuilder().clearLastEntry().build();
   }
 
+  /// The request may be addressed to this server.
   @Override
   public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
       throws IOException {
+    if (request.getServerRequest().getReplyId().equals(server.getId().toByteString())) {
+      return await(RaftCall.START_ELECTION, inbound.startOwnElection(request));
+    }
     return call(
         RaftCall.START_ELECTION,
         request.getServerRequest(),
@@ -289,8 +293,7 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
 
   @Override
   public CompletableFuture<ReadIndexReplyProto> readIndexAsync(ReadIndexRequestProto request) {
-    return callAsync(
-        RaftCall.READ_INDEX, request.getServerRequest(), request, ReadIndexReplyProto.parser());
+    return CompletableFuture.failedFuture(new IOException("Halcyon does not read through Ratis"));
   }
 
   private <T extends MessageLite> CompletableFuture<T> callAsync(
@@ -310,8 +313,12 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
   private <T extends MessageLite> T call(
       RaftCall call, RaftRpcRequestProto header, MessageLite request, Parser<T> parser)
       throws IOException {
+    return await(call, callAsync(call, header, request, parser));
+  }
+
+  private static <T> T await(RaftCall call, CompletableFuture<T> reply) throws IOException {
     try {
-      return callAsync(call, header, request, parser).get();
+      return reply.get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       var interrupted = new InterruptedIOException(call + " was interrupted");

@@ -6,7 +6,6 @@ enum RaftCall {
   APPEND(1),
   VOTE(2),
   START_ELECTION(3),
-  READ_INDEX(4),
   SNAPSHOT(5),
   STAGE(6);
 

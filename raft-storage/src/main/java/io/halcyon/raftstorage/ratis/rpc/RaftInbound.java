@@ -2,6 +2,7 @@ package io.halcyon.raftstorage.ratis.rpc;
 
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.Incarnation;
+import io.halcyon.raftstorage.ratis.internal.ElectionSteps;
 import io.halcyon.raftstorage.transport.PeerResponder;
 import io.halcyon.raftstorage.transport.PeerService;
 import io.halcyon.raftstorage.transport.PeerTransport;
@@ -16,12 +17,11 @@ import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -39,8 +39,7 @@ import org.slf4j.LoggerFactory;
 /// writer. It is therefore processed on the event loop without a thread hand-off, and Ratis
 /// responds from its own thread once the entries are on disk. Messages that may change roles or
 /// terms, write metadata or install a snapshot can block, so they run on another thread. A {@link
-/// AppendSerializer} preserves the order. If the role changes between the check and the append, the
-/// event loop waits for the group's Ratis lock, which only costs time.
+/// ReplicaSerializer} orders them all, and the steps of the replica's own elections with them.
 final class RaftInbound {
   private static final Logger log = LoggerFactory.getLogger(RaftInbound.class);
   private final RaftServer server;
@@ -48,12 +47,12 @@ final class RaftInbound {
   private final RaftRpcCounters counters;
   private final PhysicalClock clock;
   private final SilentLeaders silentLeaders = new SilentLeaders();
-  private final Map<ByteString, AppendSerializer> serializers = new ConcurrentHashMap<>();
+  private final Map<ByteString, ReplicaSerializer> serializers = new ConcurrentHashMap<>();
   private final Map<RaftCall, PeerService> services = new EnumMap<>(RaftCall.class);
 
   /// Passes a request to Ratis. May block.
-  private interface Handler<Q> {
-    CompletableFuture<? extends MessageLite> handle(Q request) throws IOException;
+  private interface Handler<Q, R> {
+    R handle(DurableAppendGuard guard, Q request) throws IOException;
   }
 
   RaftInbound(
@@ -67,26 +66,25 @@ final class RaftInbound {
     this.blocking = blocking;
     this.counters = counters;
     services.put(RaftCall.APPEND, this::append);
-    services.put(RaftCall.SNAPSHOT, this::snapshot);
     services.put(RaftCall.STAGE, files::receive);
     services.put(
+        RaftCall.SNAPSHOT,
+        ordered(
+            InstallSnapshotRequestProto.parser(),
+            InstallSnapshotRequestProto::getServerRequest,
+            DurableAppendGuard::handleSnapshotNotice));
+    services.put(
         RaftCall.VOTE,
-        offloaded(
+        ordered(
             RequestVoteRequestProto.parser(),
             RequestVoteRequestProto::getServerRequest,
-            this::vote));
+            (_, request) -> vote(request)));
     services.put(
         RaftCall.START_ELECTION,
-        offloaded(
+        ordered(
             StartLeaderElectionRequestProto.parser(),
             StartLeaderElectionRequestProto::getServerRequest,
-            request -> CompletableFuture.completedFuture(server.startLeaderElection(request))));
-    services.put(
-        RaftCall.READ_INDEX,
-        offloaded(
-            ReadIndexRequestProto.parser(),
-            ReadIndexRequestProto::getServerRequest,
-            server::readIndexAsync));
+            (_, request) -> server.startLeaderElection(request)));
   }
 
   void register(PeerTransport transport) {
@@ -97,11 +95,28 @@ final class RaftInbound {
     services.forEach((call, service) -> transport.unserve(call.service, service));
   }
 
-  /// See {@link DurableAppendGuard#isWriting}.
-  boolean isWriting(RaftGroupId group) {
-    AppendSerializer serializer = serializers.get(group.toByteString());
+  /// See {@link DurableAppendGuard#writing}.
+  CompletableFuture<?> writing(RaftGroupId group) {
+    ReplicaSerializer serializer = serializers.get(group.toByteString());
     DurableAppendGuard guard = serializer == null ? null : serializer.guard();
-    return guard != null && guard.isWriting();
+    return guard == null ? CompletableFuture.completedFuture(null) : guard.writing();
+  }
+
+  /// See {@link HalcyonRpcType#orderElections}.
+  void orderElections(RaftServer.Division division) {
+    RaftGroupId group = division.getMemberId().getGroupId();
+    ElectionSteps.install(
+        division,
+        step -> submit(group.toByteString(), _ -> step.run()),
+        // During a truncation, a leader would take its new entries for synced.
+        () -> writing(group).exceptionally(_ -> null).join());
+  }
+
+  /// Handles the replica's request to itself to start an election.
+  CompletableFuture<StartLeaderElectionReplyProto> startOwnElection(
+      StartLeaderElectionRequestProto request) {
+    return inOrder(
+        request.getServerRequest(), request, (_, own) -> server.startLeaderElection(own));
   }
 
   /// Checks the log of a candidate, which may be this replica, against the {@link KnownCommit}.
@@ -109,7 +124,7 @@ final class RaftInbound {
   /// @throws IOException if it lacks a committed entry
   void requireCommittedEntries(RequestVoteRequestProto request) throws IOException {
     ByteString group = request.getServerRequest().getRaftGroupId().getId();
-    AppendSerializer serializer = serializers.get(group);
+    ReplicaSerializer serializer = serializers.get(group);
     DurableAppendGuard guard = serializer == null ? null : serializer.guard();
     if (guard == null || !guard.division().equals(server.getDivision(RaftGroupId.valueOf(group)))) {
       return;
@@ -122,16 +137,16 @@ final class RaftInbound {
     }
   }
 
-  private CompletableFuture<RequestVoteReplyProto> vote(RequestVoteRequestProto request)
-      throws IOException {
+  private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
     requireCommittedEntries(request);
-    return CompletableFuture.completedFuture(server.requestVote(request));
+    return server.requestVote(request);
   }
 
   SilentLeaders silentLeaders() {
     return silentLeaders;
   }
 
+  @SuppressWarnings("FutureReturnValueIgnored") // the nested future is composed
   private void append(Incarnation from, byte[] body, PeerResponder responder) {
     AppendEntriesRequestProto request = parse(AppendEntriesRequestProto.parser(), body, responder);
     if (request == null || !isFrom(from, request.getServerRequest(), responder)) {
@@ -144,83 +159,96 @@ final class RaftInbound {
     }
     silentLeaders.onAppend(from.node());
     counters.commits.note(group, KnownCommit.indexOf(request), now);
-    AppendSerializer serializer = serializer(request.getServerRequest());
-    DurableAppendGuard known = serializer.guard();
-    if (known != null && isSteady(known.division(), from, request) && serializer.tryEnter()) {
-      try {
-        counters.inlineAppends.increment();
-        handle(request, known::append, responder);
-      } finally {
-        serializer.leave();
-      }
-    } else {
+    if (!appendInline(from, request, responder)) {
       counters.handedOverAppends.increment();
-      handOver(
-          serializer,
-          request.getServerRequest(),
-          responder,
-          guard -> handle(request, guard::append, responder));
+      respond(
+          inOrder(request.getServerRequest(), request, DurableAppendGuard::append)
+              .thenCompose(reply -> reply),
+          responder);
     }
   }
 
-  private void snapshot(Incarnation from, byte[] body, PeerResponder responder) {
-    InstallSnapshotRequestProto request =
-        parse(InstallSnapshotRequestProto.parser(), body, responder);
-    if (request != null && isFrom(from, request.getServerRequest(), responder)) {
-      AppendSerializer serializer = serializer(request.getServerRequest());
-      handOver(
-          serializer,
-          request.getServerRequest(),
-          responder,
-          guard ->
-              handle(
-                  request,
-                  r -> CompletableFuture.completedFuture(guard.handleSnapshotNotice(r)),
-                  responder));
+  /// Returns false if the append could block or overtake another message.
+  private boolean appendInline(
+      Incarnation from, AppendEntriesRequestProto request, PeerResponder responder) {
+    ReplicaSerializer serializer =
+        serializers.get(request.getServerRequest().getRaftGroupId().getId());
+    if (serializer == null || !serializer.tryEnter()) {
+      return false;
     }
+    try {
+      DurableAppendGuard guard = serializer.guard();
+      if (guard == null || !isSteady(guard.division(), from, request)) {
+        return false;
+      }
+      counters.inlineAppends.increment();
+      respond(guard.append(request), responder);
+    } catch (IOException | RuntimeException e) {
+      respond(CompletableFuture.failedFuture(e), responder);
+    } finally {
+      serializer.leave();
+    }
+    return true;
   }
 
-  private <Q extends MessageLite> PeerService offloaded(
-      Parser<Q> parser, Function<Q, RaftRpcRequestProto> header, Handler<Q> handler) {
+  private <Q extends MessageLite> PeerService ordered(
+      Parser<Q> parser, Function<Q, RaftRpcRequestProto> header, Handler<Q, MessageLite> handler) {
     return (from, body, responder) -> {
       Q request = parse(parser, body, responder);
       if (request != null && isFrom(from, header.apply(request), responder)) {
-        blocking.execute(() -> handle(request, handler, responder));
+        respond(inOrder(header.apply(request), request, handler), responder);
       }
     };
   }
 
-  private AppendSerializer serializer(RaftRpcRequestProto header) {
-    return serializers.computeIfAbsent(
-        header.getRaftGroupId().getId(), _ -> new AppendSerializer(blocking));
+  private <Q, R> CompletableFuture<R> inOrder(
+      RaftRpcRequestProto header, Q request, Handler<Q, R> handler) {
+    ByteString group = header.getRaftGroupId().getId();
+    var result = new CompletableFuture<R>();
+    submit(
+        group,
+        serializer -> {
+          try {
+            result.complete(handler.handle(guardOfRunning(group, serializer), request));
+          } catch (IOException | RuntimeException e) {
+            result.completeExceptionally(e);
+          }
+        });
+    return result;
   }
 
-  private void handOver(
-      AppendSerializer serializer,
-      RaftRpcRequestProto header,
-      PeerResponder responder,
-      Consumer<DurableAppendGuard> task) {
-    ByteString group = header.getRaftGroupId().getId();
+  private void submit(ByteString group, Consumer<ReplicaSerializer> task) {
+    ReplicaSerializer serializer =
+        serializers.computeIfAbsent(group, _ -> new ReplicaSerializer(blocking));
     serializer.submit(() -> {
-      RaftServer.Division division;
-      try {
-        division = server.getDivision(RaftGroupId.valueOf(group));
-      } catch (IOException e) {
-        // Do not leak a serializer for a group that is not on this node.
-        serializers.remove(group, serializer);
-        responder.fail(e.toString());
-        return;
-      }
-      DurableAppendGuard guard = serializer.guard(division);
-      if (division.getInfo().getLifeCycleState().isClosingOrClosed()) {
-        // Ratis would log an error for each heartbeat, and a stalled replica closes slowly.
-        responder.fail("the replica is closing");
-      } else if (guard.started()) {
-        task.accept(guard);
+      if (serializer.equals(serializers.get(group))) {
+        task.accept(serializer);
       } else {
-        responder.fail("the replica is still reading its log");
+        // An earlier task found no replica. One that has opened since has another serializer.
+        submit(group, task);
       }
     });
+  }
+
+  private DurableAppendGuard guardOfRunning(ByteString group, ReplicaSerializer serializer)
+      throws IOException {
+    RaftServer.Division division;
+    try {
+      division = server.getDivision(RaftGroupId.valueOf(group));
+    } catch (IOException e) {
+      // Do not leak a serializer for a group that is not on this node.
+      serializers.remove(group, serializer);
+      throw e;
+    }
+    DurableAppendGuard guard = serializer.guard(division);
+    if (division.getInfo().getLifeCycleState().isClosingOrClosed()) {
+      // Ratis would log an error for each heartbeat, and a stalled replica closes slowly.
+      throw new IOException("the replica is closing");
+    }
+    if (!guard.started()) {
+      throw new IOException("the replica is still reading its log");
+    }
+    return guard;
   }
 
   /// Returns whether the replica follows the sender in the request's term, so that an append
@@ -234,24 +262,17 @@ final class RaftInbound {
         && PeerNames.id(from.node()).equals(info.getLeaderId());
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // its outcome is sent as the response
-  private static <Q> void handle(Q request, Handler<Q> handler, PeerResponder responder) {
-    try {
-      handler
-          .handle(request)
-          .whenComplete((reply, failure) -> {
-            if (failure == null) {
-              responder.ok(new ProtoMessage(reply));
-            } else {
-              responder.fail(String.valueOf(failure));
-            }
-          });
-    } catch (GroupMismatchException e) {
-      responder.fail(e.toString());
-    } catch (IOException | RuntimeException e) {
-      log.atDebug().setCause(e).log("Raft request failed");
-      responder.fail(e.toString());
-    }
+  private static void respond(
+      CompletableFuture<? extends MessageLite> outcome, PeerResponder responder) {
+    var _ =
+        outcome.whenComplete((reply, failure) -> {
+          if (failure == null) {
+            responder.ok(new ProtoMessage(reply));
+          } else {
+            log.atTrace().setCause(failure).log("Raft request failed");
+            responder.fail(String.valueOf(failure));
+          }
+        });
   }
 
   private static <Q extends MessageLite> @Nullable Q parse(

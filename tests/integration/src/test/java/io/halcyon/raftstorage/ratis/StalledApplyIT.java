@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -75,6 +76,49 @@ class StalledApplyIT {
     } finally {
       released.complete(null);
     }
+  }
+
+  @Test
+  void anApplyThreadThatFailsDuringTheCloseEnds() {
+    NodeId leader = cluster.leader();
+    RaftServer.Division division =
+        Objects.requireNonNull(nodes.host(leader).division(cluster.shard()));
+    long second = division.getRaftLog().getNextIndex() + 1;
+    var released = new CompletableFuture<Void>();
+    cluster.listener(leader).beforeEach = released::join;
+    Thread closer = Thread.ofPlatform().daemon().unstarted(() -> cluster.stop(leader));
+    try {
+      propose(leader, "held");
+      propose(leader, "never applied");
+      cluster.await("the commits", () -> division.getRaftLog().getLastCommittedIndex() >= second);
+      closer.start();
+      cluster.await("the close", () -> division.getInfo().getLifeCycleState().isClosingOrClosed());
+      RatisProbe.failApplyThread(division);
+    } finally {
+      released.complete(null);
+    }
+
+    cluster.await("the end of the close", () -> !closer.isAlive());
+    cluster.start(leader, VOTERS);
+    cluster.await("the replay", () -> cluster.listener(leader).keys().contains("never applied"));
+  }
+
+  /// Ratis joins that thread while it holds the lock, which an eviction needs.
+  @Test
+  void theEvictionThreadEndsBeforeTheLogTakesItsLockToClose() {
+    NodeId leader = cluster.leader();
+    var log =
+        (RaftLogBase)
+            Objects.requireNonNull(nodes.host(leader).division(cluster.shard())).getRaftLog();
+    cluster.await("all is committed", () -> log.getLastCommittedIndex() + 1 == log.getNextIndex());
+    Thread closer = Thread.ofPlatform().daemon().unstarted(() -> cluster.stop(leader));
+
+    try (var _ = log.readLock()) {
+      closer.start();
+      cluster.await("the eviction thread's end", () -> RatisProbe.evictionClosed(log));
+    }
+
+    cluster.await("the end of the close", () -> !closer.isAlive());
   }
 
   private void propose(NodeId leader, String key) {

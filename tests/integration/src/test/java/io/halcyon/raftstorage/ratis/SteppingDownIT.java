@@ -11,10 +11,12 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.raftstorage.log.ReplicatedLog;
 import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
 import io.halcyon.raftstorage.log.TestEntries;
+import io.halcyon.raftstorage.ratis.internal.RatisProbe;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
-/// A leader steps down just while its apply thread answers a request.
+/// A leader steps down, or fails to, beside its requests.
 class SteppingDownIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final List<NodeId> TWO = List.of(new NodeId(1), new NodeId(2));
@@ -56,6 +58,38 @@ class SteppingDownIT {
         answer.released.complete(null);
         context.getTurboFilterList().remove(answer);
       }
+    }
+  }
+
+  @Test
+  void aTransferThatFailsAtOnceDoesNotStopTheWrites(@TempDir Path directory) throws Exception {
+    List<NodeId> three = List.of(new NodeId(1), new NodeId(2), new NodeId(3));
+    try (var nodes = new RatisNodes(directory)) {
+      var cluster = new RatisCluster(nodes);
+      three.forEach(node -> cluster.start(node, three));
+      NodeId leader = cluster.leader();
+      NodeId heir = three.get((three.indexOf(leader) + 1) % 3);
+      var division = Objects.requireNonNull(nodes.host(leader).division(cluster.shard()));
+      long last = division.getRaftLog().getNextIndex() - 1;
+      cluster.await(
+          "all have the log",
+          () ->
+              division.getCommitInfos().stream()
+                      .filter(info -> info.getCommitIndex() == last)
+                      .count()
+                  == 3);
+      cluster.stop(heir);
+
+      try (var _ = RatisProbe.callPeersInline(division)) {
+        assertThat(cluster.log(leader).transferLeadership(heir)).failsWithin(PATIENCE);
+      }
+
+      assertThat(
+              cluster
+                  .log(leader)
+                  .propose(TestEntries.put(cluster.listener(leader).ledTerm, "k", "v")))
+          .succeedsWithin(PATIENCE)
+          .isInstanceOf(Outcome.Applied.class);
     }
   }
 

@@ -3,9 +3,11 @@ package io.halcyon.raftstorage.ratis.internal;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIndex;
+import org.apache.ratis.thirdparty.com.google.common.util.concurrent.MoreExecutors;
 import org.apache.ratis.util.AwaitForSignal;
 
 /// Looks into a running division, and injects faults, through private members that only tests use.
@@ -25,6 +27,33 @@ public final class RatisProbe {
   public static void setAppliedIndex(RaftServer.Division division, long index) {
     ((RaftLogIndex) field(ApplyThread.updater(division), "appliedIndex"))
         .setUnconditionally(index, _ -> {});
+  }
+
+  /// Makes the apply thread fail after its current entry, by a reload without a checkpoint.
+  public static void failApplyThread(RaftServer.Division division) {
+    Object updater = ApplyThread.updater(division);
+    try {
+      method(updater, "reloadStateMachine").invoke(updater);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError(e.toString(), e);
+    }
+  }
+
+  /// Returns whether the thread that evicts a log's cache has been told to end.
+  public static boolean evictionClosed(RaftLog log) {
+    return ((AtomicReference<?>) field(PrivateField.LOG_EVICTION.get(log), "daemon")).get() == null;
+  }
+
+  /// Makes a leader's requests for an election complete before it goes on, as fast ones do.
+  ///
+  /// @return what undoes this
+  public static AutoCloseable callPeersInline(RaftServer.Division division)
+      throws ReflectiveOperationException {
+    Field executor = division.getClass().getDeclaredField("serverExecutor");
+    executor.setAccessible(true);
+    Object pool = executor.get(division);
+    executor.set(division, MoreExecutors.newDirectExecutorService());
+    return () -> executor.set(division, pool);
   }
 
   /// Returns the segment that holds an entry. Ratis reads its file under the object's monitor.

@@ -62,6 +62,7 @@ final class RecordingMachine extends BaseStateMachine {
   public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
       throws java.io.IOException {
     super.initialize(server, group, storage);
+    HalcyonRpcType.orderElections(server.getDivision(group));
     getLifeCycle().startAndTransition(this::load);
   }
 

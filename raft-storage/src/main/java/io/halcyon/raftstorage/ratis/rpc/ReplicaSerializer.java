@@ -6,19 +6,24 @@ import java.util.concurrent.Executor;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/// Passes the appends and snapshot notices of one group to Ratis in order, one thread at a time.
+/// Runs whatever changes a follower's or candidate's log, term or vote in order, one thread at a
+/// time (docs/internals/raft-and-ratis.md#order-of-appends-and-votes).
 ///
-/// Ratis checks an append's term under the group's lock but appends to the log outside of it, so
-/// two concurrent appends could interleave. A thread that finds the serializer free proceeds
-/// inline. While any task is queued or running, later messages are queued behind it. Thread-safe.
-/// The queue is bounded by the transport's limit on requests in progress.
-final class AppendSerializer {
+/// Ratis checks an append's term under the group's lock but appends to the log outside of it, so a
+/// vote or another append could come between. A thread that finds the serializer free proceeds
+/// inline. While any task is queued or running, later ones are queued behind it. Thread-safe. The
+/// queue is bounded by the transport's limit on requests in progress.
+///
+/// Without its workaround for Ratis, these tests fail:
+/// - `TermOrderTest#eachPairIsOrderedWhereverTheFirstIsHeld`
+/// - `TermOrderTest#theDiskWriteOfAVoteDoesNotBlockTheEventLoop`
+final class ReplicaSerializer {
   private final Executor executor;
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private boolean running;
   private volatile @Nullable DurableAppendGuard guard;
 
-  AppendSerializer(Executor executor) {
+  ReplicaSerializer(Executor executor) {
     this.executor = executor;
   }
 
