@@ -62,6 +62,12 @@ public final class TestClock {
       }
 
       @Override
+      public long wallMicros() {
+        awaitThaw();
+        return SystemClock.INSTANCE.wallMicros() + offsetMillis.get() * 1_000;
+      }
+
+      @Override
       public long monotonicNanos() {
         awaitThaw();
         return SystemClock.INSTANCE.monotonicNanos();

@@ -158,7 +158,7 @@ public record SqlServices(
         engine.open(identity.databaseId()),
         settings,
         identity,
-        () -> Calendar.ofUnixMillis(clock.wallMillis()),
+        () -> Calendar.ofUnixMicros(clock.wallMicros()),
         timeouts,
         clusterSessions,
         prepared);

@@ -95,6 +95,20 @@ public final class GuardedClock implements PhysicalClock {
   }
 
   @Override
+  public long wallMicros() {
+    long wall = machine.wallMicros();
+    if (common != null) {
+      return wall;
+    }
+    Base known = base.get();
+    if (known == null) {
+      return wall / 1_000 <= resumeMillis ? wall : resumeMillis * 1_000;
+    }
+    long expected = known.at(0) * 1_000 + Math.floorDiv(machine.monotonicNanos(), 1_000);
+    return Math.abs(wall / 1_000 - expected / 1_000) > followMillis ? expected : wall;
+  }
+
+  @Override
   public long monotonicNanos() {
     return machine.monotonicNanos();
   }

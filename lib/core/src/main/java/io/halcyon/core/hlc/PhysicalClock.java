@@ -11,6 +11,11 @@ public interface PhysicalClock {
     return millis();
   }
 
+  /// Returns {@link #wallMillis} in microseconds, as precisely as this clock can.
+  default long wallMicros() {
+    return wallMillis() * 1_000;
+  }
+
   /// Returns a reading in nanoseconds that never decreases within one process. Only differences are
   /// meaningful. Leases are timed with this clock.
   long monotonicNanos();

@@ -1,5 +1,7 @@
 package io.halcyon.core.hlc;
 
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
 /// The machine's clock: the only class that reads time.
@@ -28,6 +30,11 @@ public final class SystemClock implements PhysicalClock {
   @Override
   public long millis() {
     return System.currentTimeMillis();
+  }
+
+  @Override
+  public long wallMicros() {
+    return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
   }
 
   @Override

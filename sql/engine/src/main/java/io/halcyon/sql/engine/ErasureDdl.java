@@ -199,7 +199,7 @@ record ErasureDdl(
             engine,
             settings,
             new Identity(owner, database.name(), database.id(), 0, true, AuditAndQuotaHook.NONE),
-            () -> Calendar.ofUnixMillis(clock.wallMillis()),
+            () -> Calendar.ofUnixMicros(clock.wallMicros()),
             Timeouts.NEVER,
             Sessions.NONE,
             PreparedMemory.ofHeap())) {

@@ -8,7 +8,8 @@ public interface SessionClock {
   long nowMicros();
 
   /// Like {@link #nowMicros}, for a reading that must not be older than any row that the
-  /// transaction reads. A replay reads the clock again.
+  /// transaction reads. A replay reads the clock again. Each reading of a session is later than the
+  /// last.
   long clockTimestamp();
 
   /// Waits, unless the statement is cancelled.

@@ -48,6 +48,11 @@ public final class Hooks {
     return set == null ? millis : set.shown(millis);
   }
 
+  /// Like {@link #shown}, in microseconds.
+  public static long shownMicros(long micros) {
+    return shown(micros / 1_000) * 1_000 + micros % 1_000;
+  }
+
   /// Opens a log file and records its path. Its existing contents count as synced.
   public static FileChannel open(File file, OpenOption... options) throws IOException {
     FileChannel channel = FileChannel.open(file.toPath(), options);

@@ -75,7 +75,7 @@ final class Patches implements ClassFileTransformer {
   private final Map<String, Patch> patches = new LinkedHashMap<>();
 
   Patches(Set<InjectedDefect> defects) {
-    add("io/halcyon/core/hlc/SystemClock", Patches::showClock, "millis");
+    add("io/halcyon/core/hlc/SystemClock", Patches::showClock, "millis", "wallMicros");
     add(
         "org/apache/ratis/server/raftlog/segmented/BufferedWriteChannel",
         Patches::redirectFile,
@@ -190,6 +190,8 @@ final class Patches implements ClassFileTransformer {
     code.with(element);
     if (calls(element, "currentTimeMillis")) {
       code.invokestatic(HOOKS, "shown", SHOWN);
+    } else if (calls(element, "between")) {
+      code.invokestatic(HOOKS, "shownMicros", SHOWN);
     }
   }
 

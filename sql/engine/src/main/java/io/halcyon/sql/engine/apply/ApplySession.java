@@ -92,7 +92,7 @@ final class ApplySession implements AutoCloseable {
                 0,
                 true,
                 AuditAndQuotaHook.NONE),
-            () -> Calendar.ofUnixMillis(clock.wallMillis()),
+            () -> Calendar.ofUnixMicros(clock.wallMicros()),
             Timeouts.NEVER,
             Sessions.NONE,
             PreparedMemory.ofHeap());

@@ -56,7 +56,7 @@ final class CronSession implements AutoCloseable {
               engine,
               new Settings(owner, SETTINGS),
               new Identity(owner, database.name(), database.id(), 0, true, AuditAndQuotaHook.NONE),
-              () -> Calendar.ofUnixMillis(clock.wallMillis()),
+              () -> Calendar.ofUnixMicros(clock.wallMicros()),
               timeouts,
               Sessions.NONE,
               PreparedMemory.ofHeap()));

@@ -236,7 +236,7 @@ public final class InputOrder implements ReadObserver {
     for (Entry entry : entries) {
       boolean newer =
           entry.version() <= snapshot
-              && startTimes.onRead(entry.version())
+              && startTimes.isNewer(entry.version())
               && (startTimes.isInUse() || !startTimes.isOutdated());
       DrawnColumns index = newer ? indexOf(current, entry.key()) : null;
       if (index != null && !current.storage().hasWritten(entry.key())) {
@@ -264,7 +264,7 @@ public final class InputOrder implements ReadObserver {
   private void checkStartTimes(EngineTransaction current, KeyRange range) {
     long snapshot = current.storage().readTimestamp();
     startTimes.onSnapshot(snapshot, current.schemaBound().hasLocked());
-    if (!startTimes.onScanAtShards(snapshot) || indexOf(current, range.start()) == null) {
+    if (!startTimes.mayBeNewer(snapshot) || indexOf(current, range.start()) == null) {
       return;
     }
     if (!startTimes.isInUse() && !startTimes.mayBeKnown()) {

@@ -16,9 +16,6 @@ import java.util.function.BooleanSupplier;
 /// The times are valid for one snapshot, initially the first. A *newer* row is one that this
 /// snapshot lacks.
 public final class StartTimeOrder {
-  /// Only a row this young may hold the very millisecond in which it is read.
-  private static final long TIE_MILLIS = 5;
-
   /// A snapshot that is this much older than a start time is a read of the past.
   private static final long PAST_MILLIS = 1_000;
 
@@ -33,10 +30,8 @@ public final class StartTimeOrder {
   private long validAt;
   // The same, without going back before a wait.
   private long validSnapshot;
-  // The newest version that the transaction has read.
-  private long newestRead;
-  // Times must be later than this, in milliseconds since 1970.
-  private long passedMillis;
+  // The earliest time that may be used, in microseconds since 1970; 0 for any.
+  private long earliestMicros;
   // Whether a newer row was read, so that the next use needs a time after the snapshot.
   private boolean outdated;
   private boolean usedByAnyAttempt;
@@ -47,7 +42,7 @@ public final class StartTimeOrder {
   private long begunMillis;
   // The latest snapshot, and when this router learned of it.
   private long seenSnapshot;
-  private long seenMillis;
+  private long seenMicros;
 
   StartTimeOrder(PhysicalClock clock) {
     this.clock = clock;
@@ -97,16 +92,16 @@ public final class StartTimeOrder {
   long use(long micros, long snapshot, BooleanSupplier mayReplace) {
     reuse();
     replaceable = inUse ? replaceable : mayReplace;
-    long now = clock.wallMillis();
-    long seen = snapshot != 0 && snapshot == seenSnapshot ? Math.min(seenMillis, now) : now;
+    long now = clock.wallMicros();
+    long seen = snapshot != 0 && snapshot == seenSnapshot ? Math.min(seenMicros, now) : now;
     if (outdated) {
       // The snapshot is later than that if this router's clock is behind.
-      passedMillis = Math.clamp(HlcTimestamp.millisOf(snapshot), seen, now + WAIT_MILLIS_MAX);
+      earliestMicros = Math.clamp(endOf(snapshot), seen, now + WAIT_MILLIS_MAX * 1_000);
     } else if (!usedByAnyAttempt
         && validAt != 0
         && micros <= Calendar.ofUnixMillis(HlcTimestamp.millisOf(snapshot) + PAST_MILLIS)) {
       // Its reads also reflect deletions, which have no version here.
-      passedMillis = mayTie(seen) ? seen : seen - 1;
+      earliestMicros = seen;
     }
     if (outdated || !usedByAnyAttempt || validAt == 0) {
       validAt = snapshot;
@@ -115,29 +110,31 @@ public final class StartTimeOrder {
     outdated = false;
     usedByAnyAttempt = true;
     inUse = true;
-    if (passedMillis == 0 || micros > Calendar.ofUnixMillis(passedMillis)) {
+    if (earliestMicros == 0 || micros >= Calendar.ofUnixMicros(earliestMicros)) {
       return micros;
     }
-    awaitPassed(passedMillis, now);
-    return Calendar.ofUnixMillis(passedMillis + 1);
+    awaitReached(earliestMicros, now);
+    return Calendar.ofUnixMicros(earliestMicros);
   }
 
-  private boolean mayTie(long seen) {
-    return seen - HlcTimestamp.millisOf(newestRead) <= TIE_MILLIS;
+  /// Returns the first microsecond after the millisecond of a timestamp.
+  private static long endOf(long timestamp) {
+    return (HlcTimestamp.millisOf(timestamp) + 1) * 1_000;
   }
 
-  /// Keeps `clock_timestamp()` from preceding a start time that has yet to be moved past a tie.
+  /// Keeps `clock_timestamp()` from preceding a start time that has yet to be moved past the
+  /// millisecond of the snapshot.
   void beforeClockReading() {
-    if (!inUse && validAt != 0 && (outdated || mayTie(seenMillis))) {
-      long now = clock.wallMillis();
-      awaitPassed(Math.min(seenMillis, now), now);
+    if (!inUse && validAt != 0 && outdated) {
+      long now = clock.wallMicros();
+      awaitReached(Math.min(endOf(seenSnapshot), now + 1_000), now);
     }
   }
 
   /// Waits, so that no later transaction gets an earlier time.
-  private void awaitPassed(long millis, long now) {
-    long deadline = clock.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(millis + 1 - now);
-    while (clock.wallMillis() <= millis && clock.monotonicNanos() - deadline < 0) {
+  private void awaitReached(long micros, long now) {
+    long deadline = clock.monotonicNanos() + TimeUnit.MICROSECONDS.toNanos(micros + 1 - now);
+    while (clock.wallMicros() < micros && clock.monotonicNanos() - deadline < 0) {
       LockSupport.parkNanos(PAUSE_NANOS);
     }
   }
@@ -152,13 +149,13 @@ public final class StartTimeOrder {
   void onSnapshot(long snapshot, boolean locked) {
     if (snapshot != seenSnapshot) {
       seenSnapshot = snapshot;
-      seenMillis = clock.wallMillis();
+      seenMicros = clock.wallMicros();
     }
     validSnapshot = validSnapshot == 0 ? snapshot : validSnapshot;
     if (validAt == 0 && locked) {
       // The snapshot may be from the end of a wait, so go back to the start. Timestamps and this
       // clock may disagree on when that was, and only what is later by both counts.
-      long waited = seenMillis - begunMillis;
+      long waited = seenMicros / 1_000 - begunMillis;
       long begun = Math.max(begunMillis, HlcTimestamp.millisOf(snapshot) - waited);
       validAt = Math.min(snapshot, HlcTimestamp.packMillis(begun + 1) - 1);
     } else if (validAt == 0) {
@@ -166,15 +163,13 @@ public final class StartTimeOrder {
     }
   }
 
-  /// Records the version of a row, and returns whether it is newer.
-  boolean onRead(long version) {
-    newestRead = Math.max(newestRead, version);
+  /// Returns whether a row of this version is newer.
+  boolean isNewer(long version) {
     return version > validAt;
   }
 
-  /// Records a read of rows whose versions are unknown, and returns whether some may be newer.
-  boolean onScanAtShards(long snapshot) {
-    newestRead = Math.max(newestRead, snapshot);
+  /// Returns whether rows of unknown versions, read at this snapshot, may be newer.
+  boolean mayBeNewer(long snapshot) {
     return snapshot > validSnapshot;
   }
 
@@ -198,8 +193,7 @@ public final class StartTimeOrder {
     validAt = 0;
     validSnapshot = 0;
     reuseForbidden = false;
-    newestRead = 0;
-    passedMillis = 0;
+    earliestMicros = 0;
     outdated = false;
     usedByAnyAttempt = false;
     inUse = false;

@@ -105,7 +105,7 @@ final class SchedulerRunner implements RunSessions, AutoCloseable {
             engine.open(id),
             new Settings(user, startup.settings(Map.of())),
             new Identity(user, database, id, processId, hasRole, AuditAndQuotaHook.NONE),
-            () -> Calendar.ofUnixMillis(clock.wallMillis()),
+            () -> Calendar.ofUnixMicros(clock.wallMicros()),
             Timeouts.NEVER,
             Sessions.NONE,
             PreparedMemory.ofHeap());

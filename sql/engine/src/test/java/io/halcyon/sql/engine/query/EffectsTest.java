@@ -2,6 +2,7 @@ package io.halcyon.sql.engine.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.sql.engine.SessionRunner;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -78,5 +79,21 @@ class EffectsTest {
         .containsExactly("1");
     assertThat(session.run("select pg_advisory_unlock(1), pg_advisory_unlock(2)"))
         .containsExactly("t,f");
+  }
+
+  @Test
+  void theClockRisesByMicrosecondsAndDoesNotRunAhead() {
+    String[] found =
+        session
+            .run(
+                """
+                select count(*) filter (where at <= before), extract(epoch from max(at)) * 1000 from (
+                  select at, lag(at) over (order by n) as before
+                  from (select n, clock_timestamp() at from generate_series(1, 20000) n) a) b
+                """)
+            .getFirst()
+            .split(",");
+    assertThat(found[0]).isEqualTo("0");
+    assertThat(Double.parseDouble(found[1])).isLessThan(SystemClock.INSTANCE.millis() + 1.0);
   }
 }

@@ -126,6 +126,11 @@ public final class Calendar {
 
   /// Returns the timestamp of a time in milliseconds since 1970.
   public static long ofUnixMillis(long millis) {
-    return millis * 1_000 - EPOCH_SECONDS * MICROS_PER_SECOND;
+    return ofUnixMicros(millis * 1_000);
+  }
+
+  /// Returns the timestamp of a time in microseconds since 1970.
+  public static long ofUnixMicros(long micros) {
+    return micros - EPOCH_SECONDS * MICROS_PER_SECOND;
   }
 }

@@ -274,4 +274,17 @@ class StartTimeOrderIT {
       throw new AssertionError(e);
     }
   }
+
+  @Test
+  void aTransactionBeginsAfterTheLastReadingOfTheClock() {
+    for (int i = 0; i < 50; i++) {
+      assertThat(
+              first.run(
+                  """
+                  DO $$ DECLARE at timestamptz := clock_timestamp();
+                  BEGIN COMMIT; ASSERT now() > at; END $$
+                  """))
+          .doesNotStartWith("!");
+    }
+  }
 }
