@@ -87,7 +87,8 @@ public final class ReusableStatement {
       List<SqlType> types = utility.parameters(statement, declared);
       for (var each : executions) {
         counted(
-            session, () -> utility.run(statement, text, types, each.apply(types), client, false));
+            session,
+            () -> utility.run(statement, text, types, each.apply(types), client, false, false));
       }
       return;
     }

@@ -355,11 +355,13 @@ public final class SqlSession implements AutoCloseable {
         sessionStatements.run(ofSession, client, onlyStatement);
       }
       case RoutineStatement routine when UtilityStatements.isUtility(routine) ->
-          run(routine, List.of(), client, onlyStatement, last);
+          run(routine, List.of(), client, onlyStatement, onlyStatement, last);
       case DataStatement.Copy copy -> {
         requireNotAborted();
         transaction.beginImplicit();
-        String tag = new CopyRunner(engine, executor, settings, client).run(copy);
+        // Its audit record must be waiting for the outcome before the commit.
+        CopyRunner copying = new CopyRunner(engine, executor, settings, client);
+        String tag = engine.audit().within(copy, () -> copying.run(copy));
         if (last) {
           transaction.commitImplicit();
         }
@@ -391,14 +393,17 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /// Runs a `DO` or a `CALL`.
+  ///
+  /// @param mayCommit false if its message or batch is one transaction
   void run(
       RoutineStatement routine,
       List<TypedValue> parameters,
       Client client,
+      boolean mayCommit,
       boolean onlyStatement,
       boolean last) {
     requireNotAborted();
-    Runnable call = () -> runner.executeRoutine(routine, parameters, client, last);
+    Runnable call = () -> runner.executeRoutine(routine, parameters, client, mayCommit, last);
     if (onlyStatement && state() == SessionState.IDLE) {
       runAutocommit(client, call);
     } else {

@@ -103,13 +103,20 @@ record StatementRunner(
   /// Runs a `DO` or a `CALL`.
   ///
   /// @param parameters the parameters of a `CALL`
+  /// @param mayCommit whether it may end the transaction, if it begins one
   void executeRoutine(
-      RoutineStatement statement, List<TypedValue> parameters, Client client, boolean last) {
+      RoutineStatement statement,
+      List<TypedValue> parameters,
+      Client client,
+      boolean mayCommit,
+      boolean last) {
     PlpgsqlEnvironment environment =
         PlpgsqlEnvironment.ofClient(
             routines,
             client,
-            transaction.state() == SessionState.IDLE ? transaction::endInRoutine : null);
+            mayCommit && transaction.state() == SessionState.IDLE
+                ? transaction::endInRoutine
+                : null);
     try {
       transaction.beginImplicit();
       PlpgsqlSqlExecutor.Result result =

@@ -98,6 +98,19 @@ public final class UtilityStatements {
       @Nullable Object[] values,
       Client client,
       boolean last) {
+    // As in PostgreSQL, a procedure that begins a pipeline may commit.
+    run(statement, text, types, values, client, true, last);
+  }
+
+  /// @param mayCommit false in a batch, which is one transaction
+  void run(
+      Statement statement,
+      @Nullable StatementText text,
+      List<SqlType> types,
+      @Nullable Object[] values,
+      Client client,
+      boolean mayCommit,
+      boolean last) {
     session.beginStatement();
     if (statement instanceof SessionStatement.DeclareCursor declare) {
       session.requireNotAborted();
@@ -119,7 +132,7 @@ public final class UtilityStatements {
           SizeEstimator.of(values),
           last,
           client,
-          to -> session.run(routine, parameters, to, last, last));
+          to -> session.run(routine, parameters, to, mayCommit, last, last));
     } else {
       session.run(statement, text, client, last && !NamedStatements.executes(statement), false);
     }

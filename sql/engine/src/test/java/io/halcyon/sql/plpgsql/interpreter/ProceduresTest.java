@@ -1,12 +1,16 @@
 package io.halcyon.sql.plpgsql.interpreter;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.TxnConflict;
 import io.halcyon.sql.answer.Answer;
 import io.halcyon.sql.engine.SessionRunner;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.session.ReusableStatement;
+import io.halcyon.sql.session.SilentClient;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,6 +42,10 @@ class ProceduresTest {
       strings = {
         "begin; call two()",
         "insert into t values (0); call two()",
+        "call two(); select 1",
+        "do 'begin insert into t values (1); commit; end'; select 1 / 0",
+        "do 'begin rollback; end'; insert into t values (1)",
+        "commit; call two()",
         "select f()",
         "call pinned()",
         "call in_sql()",
@@ -86,5 +94,15 @@ class ProceduresTest {
     for (String text : List.of("call two()", "call closed.p()", "drop procedure two")) {
       assertThat(alice.ask(text).error()).extracting(Answer.Failure::sqlState).isEqualTo("42501");
     }
+  }
+
+  @Test
+  void noCallOfABatchCommits() {
+    ReusableStatement call = ReusableStatement.of("call two()", List.of());
+    assertThatThrownBy(
+            () -> call.runEach(sql.session(), List.of(_ -> new Object[0]), SilentClient.INSTANCE))
+        .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("2D000"));
+    sql.session().onStatementFailed();
+    assertThat(sql.run("table t")).isEmpty();
   }
 }
