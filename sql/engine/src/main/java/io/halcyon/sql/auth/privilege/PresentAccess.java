@@ -1,6 +1,7 @@
 package io.halcyon.sql.auth.privilege;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.bound.Policies.Command;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
@@ -11,6 +12,11 @@ import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.printer.Spelling;
+import io.halcyon.sql.reference.ReferenceRecorder;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -55,13 +61,44 @@ record PresentAccess(CatalogSnapshot past, CatalogSnapshot present, PrivilegeChe
   private boolean guardsRows(Descriptor object) {
     return switch (object) {
       case ViewDescriptor view ->
-          view.has(ViewDescriptor.BARRIER) && !view.has(ViewDescriptor.INVOKER);
+          !view.has(ViewDescriptor.INVOKER)
+              && (view.has(ViewDescriptor.BARRIER)
+                  || (combinesRows(view) && !view.uses().stream().allMatch(this::readsAllOf)));
       case FunctionDescriptor function ->
           function.definer()
               && (past.routines().of(function.id()).reach() != FunctionDescriptor.Reach.NONE
                   || Lists.any(past.routines().calledBy(function), this::hasChanged));
       default -> false;
     };
+  }
+
+  /// Returns whether a view reads more than once, as a join, a subquery or a function does.
+  private boolean combinesRows(ViewDescriptor view) {
+    List<TableRef> read = new ArrayList<>();
+    var _ =
+        Printer.print(
+            Parser.stored(view.query()),
+            new Spelling() {
+              @Override
+              public TableRef.@Nullable Alias alias(
+                  TableRef item, TableRef.@Nullable Alias written) {
+                if (item instanceof TableRef.Relation) {
+                  read.add(item);
+                }
+                return written;
+              }
+            });
+    return read.size() > 1
+        || Lists.any(
+            past.routines().calledThrough(ReferenceRecorder.complete(past).references().of(view)),
+            function -> past.routines().of(function.id()).reach() != FunctionDescriptor.Reach.NONE);
+  }
+
+  /// Returns whether the user may read every row of a relation without the help of a view.
+  private boolean readsAllOf(int relation) {
+    return !(present.find(relation) instanceof TableDescriptor table
+            && user.isSubjectToPoliciesOf(table))
+        && allows(Privilege.SELECT, relation, now -> now.hasPrivilege(Privilege.SELECT, relation));
   }
 
   private boolean hasChanged(Descriptor then) {

@@ -23,6 +23,7 @@ class PastAccessTest {
     session.run(
         """
         create role keeper; create role reader; create role auditor in role pg_read_all_data;
+        create role analyst; create role listed;
         grant create on schema public to keeper; set role keeper;
         create table d as select 1 as id union select 2; create table acl as table d;
         create view barrier with (security_barrier) as select * from d natural join acl;
@@ -40,6 +41,15 @@ class PastAccessTest {
           as 'select max(id) from barrier';
         create aggregate highest(int) (sfunc = step, stype = int);
         create view over_aggregate as select highest(1);
+        create view joined as select * from d natural join acl; create view over_joined as table joined;
+        create view filtered as select * from d where id in (table acl);
+        create view twice as with a as (table acl) select * from a where id in (table a);
+        create view member with (security_invoker) as table joined;
+        create function admits(int) returns bool stable return $1 in (table acl);
+        create view calling as select * from d where admits(id);
+        grant select on d, acl, joined to analyst;
+        grant select on acl, calling to listed;
+        grant select on joined, over_joined, filtered, twice, member to reader;
         create table policed as table d; alter table policed enable row level security;
         create policy p on policed using (id in (table over_barrier));
         grant select on barrier, narrowed, over_barrier, over_narrowed, over_unchanged, deep, invoker,
@@ -65,6 +75,11 @@ class PastAccessTest {
   @ValueSource(
       strings = {
         "table barrier",
+        "table joined",
+        "table over_joined",
+        "table filtered",
+        "table twice",
+        "table member",
         "table over_barrier",
         "table over_narrowed",
         "table deep",
@@ -87,5 +102,21 @@ class PastAccessTest {
   void otherNestedViewsStayReadable() {
     assertThat(past("reader", "table over_unchanged")).containsExactlyInAnyOrder("1", "2");
     assertThat(past("auditor", "table deep")).containsExactlyInAnyOrder("1", "2");
+  }
+
+  @Test
+  void aViewsFunctionDoesNotDecideByOldRows() {
+    assertThat(session.run("set role listed; table calling")).containsExactly("1");
+    assertThatThrownBy(() -> past("listed", "table calling"))
+        .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("42501"));
+  }
+
+  @Test
+  void aViewHidesNothingFromARoleThatReadsAllOfItsTables() {
+    assertThat(past("analyst", "table joined")).containsExactlyInAnyOrder("1", "2");
+
+    session.run("alter table d enable row level security");
+    assertThatThrownBy(() -> past("analyst", "table joined"))
+        .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("42501"));
   }
 }
