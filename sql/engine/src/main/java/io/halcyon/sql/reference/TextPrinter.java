@@ -91,11 +91,16 @@ public record TextPrinter(CatalogView reader, boolean castsArguments) {
 
   /// Prints the statements of a body, or a view's query.
   public List<String> statements(String stored, Descriptor owner) {
+    return Lists.map(Parser.storedScript(stored), each -> statement(each, owner));
+  }
+
+  /// Prints one of the {@link #statements}.
+  public String statement(Statement stored, Descriptor owner) {
     List<String> parameters =
         owner instanceof FunctionDescriptor function
             ? Lists.map(function.parameters(), FunctionDescriptor.Parameter::name)
             : List.of();
-    return Lists.map(Parser.storedScript(stored), each -> statement(each, parameters));
+    return statement(stored, parameters);
   }
 
   private String statement(Statement stored, List<String> parameters) {

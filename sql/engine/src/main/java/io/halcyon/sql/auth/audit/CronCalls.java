@@ -5,6 +5,7 @@ import io.halcyon.sql.audit.AuditEvent;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CronObjects;
 import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
 import java.util.Set;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,11 @@ final class CronCalls {
     }
     CronObjects objects = CronObjects.of(catalog);
     return objects != null && objects.schema().id() == function.schema();
+  }
+
+  static boolean holdsSchedules(TableDescriptor table, CatalogSnapshot catalog) {
+    CronObjects objects = table.name().equals("job") ? CronObjects.of(catalog) : null;
+    return objects != null && objects.schema().id() == table.schema();
   }
 
   static AuditEvent event(FunctionDescriptor function, @Nullable Object[] arguments) {

@@ -27,6 +27,8 @@ import io.halcyon.sql.context.StatementAudit;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.reference.TextPrinter;
 import io.halcyon.sql.settings.AuditSettings;
 import io.halcyon.sql.settings.AuditSettings.LogClass;
 import io.halcyon.sql.settings.ParsedSettings;
@@ -162,12 +164,12 @@ public final class SessionAudit implements StatementAudit {
   /// Records the innermost statement, if it is of a kind that is audited.
   ///
   /// @param view resolves its names
-  /// @param administers whether it changes the catalog or schedules, even if it looks like DML
+  /// @param administers whether it changes the catalog, even if it looks like DML
   public void begin(@Nullable CatalogView view, boolean administers) {
     if (session == null || frame == null || frame.statement == null) {
       return;
     }
-    Statement statement = frame.statement;
+    Statement statement = named(frame.statement);
     Commands commands = new Commands(session.settings, view);
     Command command = commands.of(statement);
     Policy policy =
@@ -180,6 +182,16 @@ public final class SessionAudit implements StatementAudit {
     } else if (policy.requestedBy != null && asksFor(policy.requestedBy)) {
       record(List.of(event(command).with("type", "session")), statement);
     }
+  }
+
+  /// Replaces the ids in a statement of the running function's bound body with names.
+  private Statement named(Statement statement) {
+    Routine routine = statement.at().stored() ? session().routine.get() : null;
+    if (routine == null) {
+      return statement;
+    }
+    TextPrinter printer = TextPrinter.withSchemas(routine.catalog());
+    return Parser.stored(printer.statement(statement, routine.descriptor()));
   }
 
   private boolean asksFor(LogClass wanted) {
@@ -269,7 +281,8 @@ public final class SessionAudit implements StatementAudit {
     if (frame != null && frame.started != null) {
       return;
     }
-    Statement statement = frame == null ? null : shownStatement(frame);
+    Statement shown = frame == null ? null : shownStatement(frame);
+    Statement statement = shown == null ? null : named(shown);
     AuditEvent event =
         statement == null
             ? AuditEvent.of(AuditClass.MISC, "STATEMENT", "")
@@ -315,6 +328,9 @@ public final class SessionAudit implements StatementAudit {
   @Override
   public void onWrite(
       CatalogSnapshot catalog, TableDescriptor table, Privilege privilege, List<Integer> columns) {
+    if (CronCalls.holdsSchedules(table, catalog)) {
+      onWriteOfSchedules();
+    }
     if (!isRequested()) {
       return;
     }
@@ -332,7 +348,7 @@ public final class SessionAudit implements StatementAudit {
     String text =
         events.isEmpty() || statement == null || !requested.statement()
             ? null
-            : AuditText.of(statement);
+            : AuditText.of(named(statement));
     for (AuditEvent event : events) {
       session().hook.record(inSession(text == null ? event : event.with("statement", text)));
     }
@@ -363,14 +379,22 @@ public final class SessionAudit implements StatementAudit {
         .orElse(null);
   }
 
-  /// Records DML on the table of schedules, unless an audited function of `pg_cron` runs it.
-  public void onWriteOfSchedules(CatalogView view) {
-    for (Frame each = frame; each != null; each = each.outer) {
-      if (each.statement == null || each.started != null) {
+  /// Records that the innermost statement writes the table of schedules, unless it has a record
+  /// already, or an audited function of `pg_cron` runs it.
+  public void onWriteOfSchedules() {
+    if (session == null || frame == null || frame.statement == null || frame.started != null) {
+      return;
+    }
+    for (Frame each = frame.outer; each != null; each = each.outer) {
+      if (each.statement == null) {
         return;
       }
     }
-    begin(view, true);
+    Statement statement = named(frame.statement);
+    String tag = new Commands(session.settings, null).of(statement).tag();
+    start(
+        AuditEvent.of(AuditClass.WRITE, tag, "cron.job").with("statement", AuditText.of(statement)),
+        true);
   }
 
   @Override

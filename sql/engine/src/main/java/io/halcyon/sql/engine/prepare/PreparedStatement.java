@@ -457,6 +457,7 @@ public record PreparedStatement(
   /// Returns whether the statement modifies `cron.job`.
   public boolean writesSchedules() {
     return !written.isEmpty()
+        && !(bound instanceof OfExplain(_, var options) && !options.analyze())
         && !catalog.routines().isEmpty()
         && has(
             WRITES_SCHEDULES,

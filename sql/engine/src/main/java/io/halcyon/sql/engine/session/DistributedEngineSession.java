@@ -442,7 +442,7 @@ public final class DistributedEngineSession implements EngineSession {
     boolean blind = blindWrites.admits(statement, options);
     countAccesses(request, statement);
     if (statement.writesSchedules()) {
-      audit().onWriteOfSchedules(transaction.view(context));
+      audit().onWriteOfSchedules();
     }
     if (audit().isRequested()) {
       boolean ofClient = request.kind() != Request.Kind.IN_ROUTINE && statement.isQueryOrDml();

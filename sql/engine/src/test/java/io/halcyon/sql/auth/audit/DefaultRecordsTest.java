@@ -275,6 +275,37 @@ class DefaultRecordsTest {
   }
 
   @Test
+  void everyWriteOfSchedulesIsRecorded() {
+    String insert = "insert into cron.job (schedule, command) values ('@daily', 'select 1')";
+    admin.run("create extension pg_cron; prepare adding as " + insert);
+    Map.of(
+            "explain analyze " + insert,
+            "EXPLAIN",
+            "explain analyze execute adding",
+            "EXPLAIN",
+            "with added as (" + insert + ") select 1",
+            "SELECT",
+            "copy cron.job (schedule, command) from stdin",
+            "COPY",
+            "copy (" + insert + " returning jobid) to stdout",
+            "INSERT")
+        .forEach((sql, tag) ->
+            assertThat(admin.run(sql))
+                .as(sql)
+                .containsExactly(
+                    "attempt WRITE " + tag + " cron.job", "SUCCEEDED WRITE " + tag + " cron.job"));
+    assertThat(admin.run("explain " + insert)).isEmpty();
+
+    admin.run(
+        """
+        create function add_job() returns trigger language plpgsql as $$ begin %s; return null; end $$;
+        create trigger adding after truncate on salaries execute function add_job()
+        """
+            .formatted(insert));
+    assertThat(admin.run("truncate salaries")).contains("SUCCEEDED WRITE INSERT cron.job");
+  }
+
+  @Test
   void ddlThatBecomesAJobHasOneAttempt() {
     admin.run("insert into salaries select g, g from generate_series(1, 3000) g");
     assertThat(admin.run("create index concurrently on salaries (n)"))

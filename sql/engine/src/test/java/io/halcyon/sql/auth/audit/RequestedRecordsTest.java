@@ -317,4 +317,25 @@ class RequestedRecordsTest {
     new AuditedSession(storage).run("alter role app reset pgaudit.log");
     assertThat(new AuditedSession(storage, "app", Map.of()).run("table p")).containsExactly(READ_P);
   }
+
+  @Test
+  void theRecordsOfABoundBodyHaveNames() {
+    admin.run(
+        """
+        create function b_of(i int) returns text return (select b from p where id = i and a <> 'x');
+        create procedure clear() begin atomic delete from c where id > 1; end;
+        create user app; set pgaudit.log = read
+        """);
+    admin.run("select b_of(1)");
+    assertThat(admin.details("statement"))
+        .last()
+        .asString()
+        .contains("SELECT p.b", "FROM public.p", "p.a <> ?")
+        .doesNotContain("{", "'x'");
+
+    var app = new AuditedSession(storage, "app", Map.of());
+    assertThat(app.sqlState("call clear()")).isEqualTo("42501");
+    assertThat(app.briefs()).containsExactly("REFUSED WRITE DELETE public.c");
+    assertThat(app.details("statement")).singleElement().asString().doesNotContain("{");
+  }
 }
