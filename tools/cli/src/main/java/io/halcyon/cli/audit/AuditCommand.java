@@ -22,7 +22,8 @@ import picocli.CommandLine.Parameters;
 /// Prints the audit records of logs, and reports gaps in their numbers.
 @Command(
     name = "audit",
-    header = "Prints the audit trail in routers' logs; exit code 1 if records are missing.",
+    header =
+        "Prints the audit trail in routers' logs; exit code 1 if records are missing or conflict.",
     description =
         "Reads text and JSON logs, and prints their audit records unchanged. Then reports each "
             + "router's range of numbers, and its gaps, on standard error.",
@@ -73,7 +74,7 @@ public final class AuditCommand implements Callable<Integer> {
     }
     terminal.flush();
     trails.forEach((router, trail) -> terminal.report("router " + router + ": " + trail.summary()));
-    return trails.values().stream().anyMatch(RouterTrail::hasGaps) ? 1 : 0;
+    return trails.values().stream().allMatch(RouterTrail::isIntact) ? 0 : 1;
   }
 
   private static List<Path> files(Path log) throws IOException {

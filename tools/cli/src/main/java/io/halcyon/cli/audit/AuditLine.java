@@ -3,9 +3,14 @@ package io.halcyon.cli.audit;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.halcyon.cli.output.ControlCharacters;
 import io.halcyon.router.audit.AuditTrail;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +24,10 @@ record AuditLine(String router, long number, Map<String, String> fields) {
       Pattern.compile("\\S+ [A-Z]+ +audit - ([a-z ]+?)(?= \\w+=\")");
   private static final Pattern FIELD = Pattern.compile("\\G (\\w+)=\"((?:[^\"\\\\]++|\\\\.)*+)\"");
   private static final Pattern ESCAPE = Pattern.compile("\\\\([\"\\\\])");
+
+  /// These describe the writing of a record, and may differ between its copies.
+  private static final Set<String> OF_THE_LINE =
+      Set.of("time", "level", "logger", "thread", "occurred");
 
   /// Returns null for a line of another logger, or one that was written only in part.
   static @Nullable AuditLine parse(String line) {
@@ -59,5 +68,16 @@ record AuditLine(String router, long number, Map<String, String> fields) {
   /// Returns a field's value; empty if the record has none.
   String get(String name) {
     return fields.getOrDefault(name, "");
+  }
+
+  /// Returns a hash of the record that is the same in text and JSON logs.
+  long fingerprint() {
+    Map<String, String> own = new TreeMap<>(fields);
+    own.keySet().removeAll(OF_THE_LINE);
+    StringBuilder text = new StringBuilder();
+    own.forEach(
+        (name, value) -> text.append(ControlCharacters.oneLine(name + "=" + value)).append('\n'));
+    return UUID.nameUUIDFromBytes(text.toString().getBytes(StandardCharsets.UTF_8))
+        .getLeastSignificantBits();
   }
 }

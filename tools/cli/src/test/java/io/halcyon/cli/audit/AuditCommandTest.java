@@ -158,4 +158,29 @@ class AuditCommandTest {
     assertThat(Run.halcyon(List.of("audit", directory.resolve("absent").toString())).err())
         .contains("absent");
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void twoRecordsWithOneNumberAreBothShownAndAnError(boolean json) throws IOException {
+    Path file = log(json, trail -> trail.record(actor("ann"), GRANT));
+    Files.writeString(directory.resolve("a.log"), Files.readString(file).replace("ann", "bob"));
+
+    Run run = audit("--where", "class=ROLE");
+
+    assertThat(run.out()).hasLineCount(2).contains("ann", "bob");
+    assertThat(run.err()).contains("records 1 to 3; no gap; different records numbered 2;");
+    assertThat(run.code()).isOne();
+  }
+
+  @Test
+  void aRecordIsTheSameInTextAndInJson() throws IOException {
+    Consumer<AuditTrail> actions = trail -> trail.record(actor("a\n\"\\n\u2028"), GRANT);
+    Files.move(log(true, actions), directory.resolve("json.log"));
+    log(false, actions);
+
+    Run run = audit();
+
+    assertThat(run.out()).hasLineCount(3);
+    assertThat(run.code()).as("%s", run).isZero();
+  }
 }
