@@ -30,6 +30,8 @@ public final class QueryTags {
       Pattern.compile(
           "\\G\\s*+([^\\s=',]++)\\s*+=\\s*+'([^'\\\\]*+(?:\\\\.[^'\\\\]*+)*+)'\\s*+(?:,|\\z)");
 
+  private static final Pattern GENERATED_KEYS =
+      Pattern.compile("\nRETURNING (?:[\\p{L}\\d_*, ]++|\"[^\"]*+\")++");
   private static final Pattern COMMENT = Pattern.compile("/\\*(.*?)\\*/", Pattern.DOTALL);
   private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cs}\\p{Zl}\\p{Zp}]");
 
@@ -44,12 +46,13 @@ public final class QueryTags {
   /// Looks only at the ends of the text, and allocates nothing if they have no comment.
   static QueryTags of(String sql) {
     int start = endOfLeading(sql);
-    int end = startOfTrailing(sql, start);
-    if (start == 0 && end == sql.length()) {
+    int limit = endWithoutGeneratedKeys(sql, start);
+    int end = startOfTrailing(sql, start, limit);
+    if (start == 0 && end == limit) {
       return NONE;
     }
     String leading = sql.substring(0, start);
-    String trailing = sql.substring(end);
+    String trailing = sql.substring(end, limit);
     return leading.contains("='") || trailing.contains("='")
         ? new QueryTags(leading, trailing)
         : NONE;
@@ -75,10 +78,18 @@ public final class QueryTags {
     return end;
   }
 
-  /// Returns the position of the block comments that end a text; its length if there are none.
-  private static int startOfTrailing(String sql, int from) {
-    int limit = Math.max(from, sql.length() - COMMENT_CHARS_MAX);
-    int start = sql.length();
+  /// Returns where the application's text ends. To get generated keys, pgjdbc appends a clause.
+  private static int endWithoutGeneratedKeys(String sql, int from) {
+    int at = sql.indexOf("\nRETURNING ", Math.max(from, sql.length() - COMMENT_CHARS_MAX));
+    return at >= 0 && GENERATED_KEYS.matcher(sql).region(at, sql.length()).matches()
+        ? at
+        : sql.length();
+  }
+
+  /// Returns the position of the block comments that precede `end`; `end` if there are none.
+  private static int startOfTrailing(String sql, int from, int end) {
+    int limit = Math.max(from, end - COMMENT_CHARS_MAX);
+    int start = end;
     for (int at = start; at > limit; ) {
       char last = sql.charAt(at - 1);
       if (last <= ' ' || last == ';') {

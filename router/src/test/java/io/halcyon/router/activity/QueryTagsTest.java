@@ -45,11 +45,19 @@ class QueryTagsTest {
         "SELECT 1 /*a='1*/",
         "SELECT 1 /* was: password='secret' */",
         "SELECT /*a='1'*/ 1",
+        "SELECT $$/*a='1'*/\nRETURNING a$$",
         "SELECT $$/*a='1'*/$$",
         "SELECT /* x */ a='secret' --*/"
       })
   void otherTextHasNoTags(String sql) {
     assertThat(QueryTags.of(sql).read()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"*", "\"id\"", "\"id\", \"a \"\"b\"\"\"", "id, created_at"})
+  void tagsStayWhenTheDriverAsksForGeneratedKeys(String columns) {
+    assertThat(QueryTags.of("INSERT INTO t VALUES (1) /*a='1'*/\nRETURNING " + columns).read())
+        .hasToString("{a=1}");
   }
 
   @Test

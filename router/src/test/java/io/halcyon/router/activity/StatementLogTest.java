@@ -96,4 +96,27 @@ class StatementLogTest {
     }
     assertThat(Redaction.of("SELECT role, password FROM t")).endsWith("FROM t");
   }
+
+  @Test
+  void theValueOfASettingIsNotShownThoughItIsNoConstant() {
+    for (String start :
+        List.of(
+            "SET a.key =",
+            "set local a.key to",
+            "set a.key",
+            "SET search_path TO",
+            "alter role r set a.b.c =",
+            "alter system set a.\"key\" =",
+            "update t set a = b; set session a.key =",
+            "create function f() returns int set a.key =")) {
+      for (String value : List.of("secret", "\"se;cret\"", "a, secret", "a-secret-1", "'secret'")) {
+        assertThat(Redaction.of(start + " " + value + "; table t"))
+            .isEqualTo(start + " ?; table t");
+      }
+    }
+    for (String plain :
+        List.of("update t set a = b", "set role r", "alter table t alter a set default f(b)")) {
+      assertThat(Redaction.of(plain)).isEqualTo(plain);
+    }
+  }
 }
