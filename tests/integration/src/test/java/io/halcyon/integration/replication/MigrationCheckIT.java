@@ -20,6 +20,9 @@ import org.junit.jupiter.api.Test;
 /// What `halcyon migrate check` finds, and that what it accepts arrives unchanged.
 @Tag("environment")
 class MigrationCheckIT {
+  private static final String OPTIONS =
+      "-c timezone=Asia/Tokyo -c datestyle=ISO,DMY -c intervalstyle=iso_8601";
+
   @SuppressWarnings("NullAway.Init") // set before all tests
   private static PrivatePostgres postgres;
 
@@ -31,7 +34,7 @@ class MigrationCheckIT {
   @BeforeAll
   static void startServers() throws IOException {
     postgres = PrivatePostgres.start(Version.V15);
-    postgres.restart("-c timezone=Asia/Tokyo -c datestyle=ISO,DMY -c intervalstyle=iso_8601");
+    postgres.restart(OPTIONS);
     cluster = Halcyon.cluster(1).start();
   }
 
@@ -71,13 +74,22 @@ class MigrationCheckIT {
         create table log1 partition of log for values in (1); create table log2 partition of log default
         """);
 
-    Run check = migrate("check", "--exclude", "prices");
+    postgres.execute(name, "alter database causes set pgaudit.log_catalog = off");
+    postgres.restart(
+        OPTIONS + " -c pgaudit.log=write -c pgaudit.log_catalog=off -c cron.timezone=CET");
+    Run check;
+    try {
+      check = migrate("check", "--exclude", "prices");
+    } finally {
+      postgres.restart(OPTIONS);
+    }
 
     assertThat(errors(check))
         .as("%s", check)
         .containsExactlyInAnyOrder(
             "date output style",
             "array_nulls",
+            "the server's pgaudit.log",
             "money in es_AR",
             "LC_CTYPE C",
             "encoding SQL_ASCII",
@@ -90,6 +102,7 @@ class MigrationCheckIT {
             "public.log1");
     assertThat(check.out())
         .contains("that changes public.users.login\n", "that changes public.users.initial\n")
+        .contains("the server's cron.timezone")
         .contains("cannot replicate public.prices.p", "the partition key of public.names")
         .contains("other partitions of public.log: public.log2", "--exclude prices: nothing");
     assertThat(check.code()).isEqualTo(1);

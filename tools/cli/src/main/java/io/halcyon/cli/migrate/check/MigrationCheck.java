@@ -60,6 +60,7 @@ public record MigrationCheck(List<Finding> findings, SchemaPlan plan) {
       List<Finding> differences = new ArrayList<>(LocaleChecks.run(source, tables, expressions));
       differences.addAll(EncodingChecks.run(source, expressions));
       differences.addAll(ServerChecks.acceptable(source, roles));
+      differences.addAll(ExtensionSettingChecks.run(source));
       differences.addAll(TableChecks.acceptable(tables));
       differences.addAll(SearchPathCheck.run(source, expressions));
       String name = addresses.target().database();
