@@ -324,8 +324,13 @@ public final class Access {
   /// @return a handle to close when the session ends
   /// @throws SqlError 53300 if the role has reached its limit
   public SessionSlot acquireSessionSlot(Caller caller) {
+    return acquireSessionSlot(
+        caller, caller.authenticated() ? lastRoles().catalog().role(caller.name()) : null);
+  }
+
+  /// The same, with the caller's role as it has just been read; null for no limit.
+  public SessionSlot acquireSessionSlot(Caller caller, @Nullable RoleDescriptor role) {
     String user = caller.name();
-    RoleDescriptor role = caller.authenticated() ? lastRoles().catalog().role(user) : null;
     int most =
         role == null
                 || role.connections() == RoleDescriptor.UNLIMITED

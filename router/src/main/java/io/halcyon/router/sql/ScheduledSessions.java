@@ -4,6 +4,7 @@ import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.audit.Protocol;
+import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.context.Client;
 import io.halcyon.sql.context.ClientConnection;
 import io.halcyon.sql.engine.cron.RunSessions;
@@ -35,7 +36,9 @@ public record ScheduledSessions(SqlServices services) implements RunSessions {
   public Session open(
       String user, boolean hasRole, String database, int processId, Runnable onCancel) {
     Caller caller = new Caller(user, hasRole, "", Protocol.JOB);
-    Access.SessionSlot slot = services.access().acquireSessionSlot(caller);
+    // A router without TLS does not keep its cached roles up to date.
+    RoleDescriptor role = services.admit(caller, database).catalog().role(user);
+    Access.SessionSlot slot = services.access().acquireSessionSlot(caller, role);
     try {
       Signals signals = new Signals(onCancel);
       return new Listed(

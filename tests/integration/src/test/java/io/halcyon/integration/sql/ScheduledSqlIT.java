@@ -219,4 +219,19 @@ class ScheduledSqlIT {
     assertThat(rows(sql, "select distinct return_message from cron.job_run_details"))
         .containsExactly("the error message was erased");
   }
+
+  @Test
+  void runsCountTowardsTheCurrentConnectionLimit() throws SQLException {
+    run(
+        sql,
+        "create user bounded",
+        "select cron.schedule_in_database('j', '1 second', 'select 1', current_database(), 'bounded')");
+    await(sql, "count(*) >= 2 from cron.job_run_details where status = 'succeeded'");
+
+    run(sql, "alter role bounded connection limit 0", "delete from cron.job_run_details");
+
+    await(
+        sql,
+        "count(*) >= 2 from cron.job_run_details where return_message ~ 'too many connections'");
+  }
 }
