@@ -106,7 +106,7 @@ final class JobFindings {
             Severity.WARNING,
             where,
             "a run has been due for " + text(schedule.overdue()),
-            "look in cron.job_run_details for a run that has not ended, since runs never overlap")
+            "look in cron.job_run_details for a run that has not ended, since runs never overlap, and check cron.launch_active_jobs")
         : Optional.empty();
   }
 

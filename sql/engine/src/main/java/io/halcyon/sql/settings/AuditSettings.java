@@ -86,14 +86,19 @@ public record AuditSettings(
   }
 
   /// Returns the settings of a role, database or function as users see them. The `pgaudit` settings
-  /// that an earlier release has stored are left out.
+  /// that an earlier release has stored are left out, and so are unknown ones with a reserved
+  /// prefix.
   public static Map<String, String> fromStored(Map<String, String> stored) {
-    if (!Lists.any(stored.keySet(), name -> isName(name) || isStoredName(name))) {
+    if (!Lists.any(stored.keySet(), name -> isVoid(name) || isStoredName(name))) {
       return stored;
     }
     Map<String, String> settings = new HashMap<>(stored);
-    settings.keySet().removeIf(AuditSettings::isName);
+    settings.keySet().removeIf(AuditSettings::isVoid);
     return renamed(settings, AuditSettings::isStoredName, PREFIX);
+  }
+
+  private static boolean isVoid(String stored) {
+    return isName(stored) || SettingValues.isReservedAndUnknown(stored);
   }
 
   /// The inverse of {@link #fromStored}.

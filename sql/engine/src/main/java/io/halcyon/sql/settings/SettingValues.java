@@ -77,6 +77,9 @@ public final class SettingValues {
   private static final Set<String> TIMES =
       Set.of("statement_timeout", "lock_timeout", "idle_in_transaction_session_timeout");
 
+  private static final Pattern RESERVED =
+      Pattern.compile(
+          "(?i)(cron|halcyon|hnsw|ivfflat|pg_stat_statements|pg_trgm|pgaudit|plpgsql)\\.");
   private static final Pattern TIME =
       Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,9})?)\\s*(d|h|min|s|ms)?");
   private static final List<String> UNITS = List.of("d", "h", "min", "s", "ms");
@@ -227,14 +230,17 @@ public final class SettingValues {
   /// Returns whether setting this parameter raises a "no effect" notice. Parameters that `pg_dump`
   /// sets are exempt.
   public static boolean needsNotice(String name) {
-    return isStoredLimit(name)
-        || (isIgnored(name) && !name.matches("(?i)synchronize_seqscans|escape_string_warning"));
+    return isIgnored(name) && !name.matches("(?i)synchronize_seqscans|escape_string_warning");
   }
 
-  /// Returns whether a name is that of a limit which no session can set for itself.
-  private static boolean isStoredLimit(String name) {
-    Limit limit = Limit.named(name);
-    return limit != null && limit != Limit.TEMPORARY_BYTES;
+  /// Returns whether a name has the prefix of Halcyon or of an extension, but is none of their
+  /// settings. As a custom setting it would do nothing, in silence.
+  static boolean isReservedAndUnknown(String name) {
+    return name.indexOf('.') > 0
+        && RESERVED.matcher(name).lookingAt()
+        && defaultOf(name) == null
+        && Limit.named(name) == null
+        && !CronSettings.isName(name);
   }
 
   /// Returns whether a setting is accepted and has no effect.
@@ -470,11 +476,6 @@ public final class SettingValues {
 
   /// Returns the notice for a setting that {@link #isIgnored}.
   public static SqlError noEffect(String name) {
-    if (isStoredLimit(name)) {
-      return new SqlError(
-              SqlState.SUCCESSFUL_COMPLETION, "parameter \"%s\" has no effect here".formatted(name))
-          .withHint("A superuser sets it with ALTER DATABASE or ALTER ROLE.");
-    }
     if (SystemSettingRules.isOfRouter(name)) {
       return new SqlError(
               SqlState.SUCCESSFUL_COMPLETION,

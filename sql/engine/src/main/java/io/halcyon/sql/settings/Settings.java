@@ -381,7 +381,7 @@ public final class Settings {
 
   private void assign(String name, String text) {
     if (find(name) == null) {
-      if (name.contains(".") && !AuditSettings.isName(name)) {
+      if (name.contains(".") && !SettingValues.isReservedAndUnknown(name)) {
         put(name, text);
         return;
       }

@@ -6,12 +6,12 @@ import io.halcyon.sql.auth.privilege.ReplicationRole;
 import io.halcyon.sql.context.DateStyle;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.text.scalar.BooleanText;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /// Settings that are stored with a role, a database or a function. They are validated when they are
@@ -51,10 +51,14 @@ public final class StoredSettings {
 
   /// Returns the settings after a `SET` or `RESET`.
   ///
+  /// @param ofAllRoles whether they are those of a database or of `ROLE ALL`
   /// @throws SqlError if the setting does not exist, the value is invalid, or the user may not set
   ///   it
   public static Map<String, String> changed(
-      Map<String, String> before, SessionStatement change, SessionContext session) {
+      Map<String, String> before,
+      SessionStatement change,
+      boolean ofAllRoles,
+      SessionContext session) {
     Map<String, String> after = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     after.putAll(AuditSettings.fromStored(before));
     switch (change) {
@@ -62,17 +66,19 @@ public final class StoredSettings {
           after
               .keySet()
               .removeIf(each ->
-                  !AuditSettings.isName(each) || session.services().privileges().superuser());
+                  !SettingPrivileges.isOfSuperusers(each)
+                      || session.services().privileges().superuser());
       case SessionStatement.Reset(_, String name) -> remove(after, name, session);
       case SessionStatement.Set set when set.values().isEmpty() ->
           remove(after, set.name(), session);
       case SessionStatement.Set set ->
-          put(after, set.name(), SettingText.of(set.name(), set.values()), session);
+          put(after, set.name(), SettingText.of(set.name(), set.values()), ofAllRoles, session);
       case SessionStatement.SetFromCurrent(_, _, String name) ->
           put(
               after,
               name,
               Objects.requireNonNullElse(session.services().settings().find(name), ""),
+              ofAllRoles,
               session);
       default -> throw SqlError.unsupported("storing this kind of setting", change.at());
     }
@@ -85,7 +91,11 @@ public final class StoredSettings {
   }
 
   private static void put(
-      Map<String, String> all, String name, String value, SessionContext session) {
+      Map<String, String> all,
+      String name,
+      String value,
+      boolean ofAllRoles,
+      SessionContext session) {
     if (OF_ONE_SESSION.contains(name.toLowerCase(Locale.ROOT))
         || TransactionModes.isProperty(name)) {
       throw SqlError.unsupported("storing the parameter \"%s\"".formatted(name));
@@ -93,13 +103,16 @@ public final class StoredSettings {
     if (ReplicationRole.isReplica(name, value)) {
       ReplicationRole.require(session.services().privileges().superuser());
     }
-    SettingPrivileges.require(name, value, session.services().privileges()::superuser);
+    BooleanSupplier superuser = session.services().privileges()::superuser;
+    if (ofAllRoles) {
+      SettingPrivileges.requireForAllRoles(name, value, superuser);
+    } else {
+      SettingPrivileges.require(name, value, superuser);
+    }
     Settings checked = new Settings(session.user(), Map.of());
     checked.set(name, value);
-    if (name.equalsIgnoreCase("cron.timezone")) {
-      checked.set("TimeZone", value);
-    } else if (name.equalsIgnoreCase("cron.launch_active_jobs")) {
-      var _ = BooleanText.read(value);
+    if (CronSettings.isName(name)) {
+      var _ = CronSettings.of(Map.of(name.toLowerCase(Locale.ROOT), value));
     }
     DateStyleSetting.requireStorable(name, checked.get(DateStyle.SETTING));
     // A dump would write an empty list, which is a syntax error.
@@ -113,10 +126,7 @@ public final class StoredSettings {
           SqlState.PROGRAM_LIMIT_EXCEEDED,
           "the stored settings of one object may have %d characters".formatted(CHARS_MAX));
     }
-    // A misspelled limit would pass for a custom setting.
-    if (SettingValues.needsNotice(name)
-        || (name.toLowerCase(Locale.ROOT).startsWith("halcyon.")
-            && SettingValues.defaultOf(name) == null)) {
+    if (SettingValues.needsNotice(name)) {
       session.services().notices().send(SettingValues.noEffect(name));
     }
   }

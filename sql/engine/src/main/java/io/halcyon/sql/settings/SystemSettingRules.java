@@ -64,6 +64,9 @@ public final class SystemSettingRules {
                   ? "Set " + SLOW_STATEMENT + " instead."
                   : "Servers read their configuration from flags, the environment or a file at startup.");
     }
+    if (CronSettings.isName(name)) {
+      throw SettingPrivileges.misplaced(name, "ALTER DATABASE");
+    }
     if (SettingValues.defaultOf(name) == null) {
       throw Settings.unknown(name);
     }

@@ -1,8 +1,12 @@
 package io.halcyon.sql.session;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.sql.engine.DistributedSqlEngine;
+import io.halcyon.sql.engine.EngineConfig;
 import io.halcyon.sql.engine.SessionRunner;
 import java.util.List;
 import java.util.Map;
@@ -253,5 +257,42 @@ class SessionSettingsTest {
 
     assertThat(sql.ask("insert into t values ('A')").lines().getFirst()).startsWith("! 23505");
     assertThat(sql.run("select * from t order by b")).containsExactly("A,\\x41", "B,B");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "cron.dom_dow_and_logic",
+        "\"CRON\".log_run",
+        "halcyon.max_stored_byte",
+        "hnsw.ef_serch",
+        "ivfflat.probe",
+        "pg_stat_statements.track",
+        "pg_trgm.word_similarity_threshold",
+        "plpgsql.extra_error"
+      })
+  void anUnknownSettingUnderAKnownPrefixIsRefused(String name) {
+    for (String holder : List.of("", "alter database halcyon ", "alter role all ")) {
+      assertThat(sql.sqlState(holder + "set " + name + " = 1")).as(holder).isEqualTo("42704");
+    }
+  }
+
+  @Test
+  void oneThatAnEarlierReleaseHasStoredLocksNobodyOut() {
+    sql.run(
+        """
+        alter database halcyon set ours.log_run = off;
+        create function f() returns int set ours.log_run = off return 1
+        """);
+    Map.copyOf(sql.storage.committed())
+        .forEach((key, value) ->
+            sql.storage.store(
+                key, new String(value, ISO_8859_1).replace("ours.", "cron.").getBytes(ISO_8859_1)));
+    var engine = new DistributedSqlEngine(sql.storage, EngineConfig.DEFAULT, SystemClock.INSTANCE);
+
+    SessionRunner later = SessionRunner.connect(sql.storage, engine, "test", "halcyon", Map.of());
+
+    assertThat(later.run("select f(), current_setting('ours.log_run', true)"))
+        .containsExactly("1,NULL");
   }
 }

@@ -32,11 +32,14 @@ public record LimitChanges(CatalogSnapshot catalog, SessionContext session, bool
   }
 
   /// Returns the settings after a `SET` or `RESET`.
-  Map<String, String> apply(Map<String, String> before, SessionStatement change) {
+  ///
+  /// @param ofAllRoles as for {@link StoredSettings#changed}
+  Map<String, String> apply(
+      Map<String, String> before, SessionStatement change, boolean ofAllRoles) {
     Limit named = limitOf(change);
     Map<String, String> after = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     if (named == null || named == Limit.TEMPORARY_BYTES) {
-      after.putAll(StoredSettings.changed(before, change, session));
+      after.putAll(StoredSettings.changed(before, change, ofAllRoles, session));
     } else {
       after.putAll(before);
       set(after, named, change);

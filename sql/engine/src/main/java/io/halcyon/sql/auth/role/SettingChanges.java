@@ -38,7 +38,8 @@ record SettingChanges(CatalogTransaction transaction, SessionContext session) {
             ? database != null
             : database == null && role.id() != RoleDescriptor.FIRST.id();
     Map<String, String> after =
-        new LimitChanges(catalog, session, holdsLimits).apply(before, alter.setting());
+        new LimitChanges(catalog, session, holdsLimits)
+            .apply(before, alter.setting(), spec == null);
     if (!after.equals(before)) {
       transaction
           .edit()

@@ -53,7 +53,7 @@ final class FunctionAttributes {
 
   private void take(Option attribute, CatalogEditor editor) {
     if (attribute.value() instanceof Option.Setting(SessionStatement change)) {
-      settings = StoredSettings.changed(settings, change, editor.session());
+      settings = StoredSettings.changed(settings, change, false, editor.session());
       return;
     }
     String words = attribute.name().toUpperCase(Locale.ROOT);

@@ -15,9 +15,8 @@ import io.halcyon.sql.catalog.store.StorageOrigin;
 import io.halcyon.sql.cron.Schedule;
 import io.halcyon.sql.engine.schemachange.JobControl;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.settings.Settings;
+import io.halcyon.sql.settings.CronSettings;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.text.scalar.BooleanText;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -36,8 +35,6 @@ import org.slf4j.LoggerFactory;
 /// {@link #reports}.
 final class DatabaseScheduler {
   private static final Logger log = LoggerFactory.getLogger(DatabaseScheduler.class);
-  private static final String TIME_ZONE = "cron.timezone";
-  private static final String LAUNCH = "cron.launch_active_jobs";
 
   /// An active schedule.
   ///
@@ -115,16 +112,13 @@ final class DatabaseScheduler {
 
   private List<Planned> plan(List<StoredSchedule> stored, CronObjects objects, Runnable onRunEnd) {
     List<StoredSchedule> enabled = stored.stream().filter(StoredSchedule::isEnabled).toList();
-    ZoneId zone;
+    CronSettings settings;
     try {
       requireSuperuser(objects);
       CatalogSnapshot catalog = objects.catalog();
-      Map<String, String> settings =
-          SessionStartup.settingsOf(catalog, catalog.database(), catalog.publicRole());
-      if (!BooleanText.read(settings.getOrDefault(LAUNCH, "on"))) {
-        return List.of();
-      }
-      zone = zoneNamed(settings.getOrDefault(TIME_ZONE, "UTC"));
+      settings =
+          CronSettings.of(
+              SessionStartup.settingsOf(catalog, catalog.database(), catalog.publicRole()));
       lastProblem = "";
     } catch (SqlError e) {
       if (!e.message().equals(lastProblem)) {
@@ -136,12 +130,17 @@ final class DatabaseScheduler {
       lastProblem = e.message();
       return enabled.stream().map(each -> new Planned(each, null, e.sqlState())).toList();
     }
+    ZoneId zone = settings.zone();
     Map<Timing, Optional<Instant>> known = dueTimes;
     dueTimes = new HashMap<>();
     List<Planned> planned = new ArrayList<>();
     enabled.forEach(each -> planned.add(plan(each, zone, known)));
     // The most overdue get the free slots.
     planned.sort(Comparator.comparing(each -> Objects.requireNonNullElse(each.due(), Instant.MAX)));
+    if (!settings.launches()) {
+      // They become overdue, so that a forgotten suspension raises an alert.
+      return planned;
+    }
     Instant now = now();
     for (Planned each : planned) {
       if (each.due() != null && !each.due().isAfter(now) && each.stored().mayStart()) {
@@ -169,10 +168,6 @@ final class DatabaseScheduler {
     if (!PrivilegeChecker.ofOwner(objects.catalog(), objects.idOf("job")).isSuperuser()) {
       throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "the owner of cron.job is no superuser");
     }
-  }
-
-  private static ZoneId zoneNamed(String name) {
-    return new Settings("", Map.of("TimeZone", name)).parsed().zone();
   }
 
   /// Every process does this, so each statement checks its own condition again.

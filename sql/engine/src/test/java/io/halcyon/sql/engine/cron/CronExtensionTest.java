@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.SessionRunner;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -239,5 +240,35 @@ class CronExtensionTest {
     assertThat(sql.run("select to_regnamespace('cron'), to_regclass('jobs')"))
         .containsExactly("NULL,NULL");
     assertThat(ann.sqlState("create extension pg_cron")).isEqualTo("42501");
+  }
+
+  @Test
+  void onlyASuperuserChangesTheSettings() {
+    sql.run(
+        "alter database halcyon owner to ann; alter database halcyon set cron.timezone = 'CET'");
+    for (String change :
+        List.of(
+            "set cron.launch_active_jobs = off",
+            "set cron.timezone = 'UTC'",
+            "reset cron.timezone")) {
+      assertThat(ann.sqlState("alter database halcyon " + change)).as(change).isEqualTo("42501");
+    }
+    ann.run("alter database halcyon reset all");
+
+    assertThat(sql.run("select setconfig from pg_db_role_setting"))
+        .containsExactly("{cron.timezone=CET}");
+  }
+
+  @Test
+  void aSettingIsRefusedWhereItWouldHaveNoEffect() {
+    for (String text :
+        List.of(
+            "set cron.timezone = 'CET'",
+            "select set_config('cron.launch_active_jobs', 'off', false)",
+            "alter role ann set cron.timezone = 'CET'",
+            "alter role ann in database halcyon set cron.launch_active_jobs = off",
+            "create function f() returns int set cron.timezone = 'CET' return 1")) {
+      assertThat(sql.sqlState(text)).as(text).isEqualTo("55P02");
+    }
   }
 }

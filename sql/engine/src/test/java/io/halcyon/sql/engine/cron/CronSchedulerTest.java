@@ -145,8 +145,11 @@ class CronSchedulerTest {
     var _ = outcome(1);
 
     sql.run("alter database halcyon set cron.launch_active_jobs = off");
-    await("table halcyon_schedules");
+    // A later job shows that a poll has seen the setting.
+    sql.run("select cron.schedule('later', '@yearly', 'select 1')");
+    await("select count(*) from halcyon_schedules", "2");
     clock.advance(Duration.ofMinutes(1));
+    await("select overdue_seconds from halcyon_schedules where jobname = 'j'", "30");
     assertThat(sql.run(OUTCOMES)).hasSize(1);
 
     sql.run("alter database halcyon reset cron.launch_active_jobs");

@@ -2,6 +2,7 @@ package io.halcyon.sql.engine.limits;
 
 import static io.halcyon.sql.engine.limits.LimitedTenant.refused;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.sql.engine.SessionRunner;
 import java.util.List;
@@ -13,12 +14,6 @@ class LimitProtectionTest {
   private final LimitedTenant tenant = new LimitedTenant();
   private final SessionRunner admin = tenant.admin;
   private final SessionRunner ann = tenant.ann;
-
-  @Test
-  void aMisspelledLimitIsReported() {
-    admin.run("ALTER ROLE ann SET halcyon.max_stored_byte = '1MB'");
-    assertThat(admin.notices).singleElement().asString().contains("has no effect");
-  }
 
   @Test
   void aSuperuserSetsListsAndRemovesLimits() {
@@ -102,17 +97,14 @@ class LimitProtectionTest {
     }
     assertThat(tenant.limits()).isEqualTo(before);
 
-    SessionRunner eager =
-        SessionRunner.connect(
-            tenant.storage, tenant.engine, "ann", "shop", Map.of("halcyon.max_objects", "9"));
-    eager.run("SET halcyon.max_objects = 9");
-    assertThat(eager.notices).singleElement().asString().contains("has no effect");
-    assertThat(eager.run("SELECT set_config('halcyon.max_objects', '9', false)"))
-        .containsExactly("3");
-    eager.run(
-        "CREATE FUNCTION more() RETURNS void SET halcyon.max_objects = 9 LANGUAGE plpgsql"
-            + " AS 'BEGIN CREATE TABLE a (); CREATE TABLE b (); END'");
-    refused(eager, "53400", "SELECT more()");
+    refused(ann, "55P02", "SET halcyon.max_objects = 9");
+    refused(ann, "55P02", "SELECT set_config('halcyon.max_objects', '9', false)");
+    refused(
+        ann, "55P02", "CREATE FUNCTION more() RETURNS int SET halcyon.max_objects = 9 RETURN 1");
+    Map<String, String> eager = Map.of("halcyon.max_objects", "9");
+    assertThatThrownBy(
+            () -> SessionRunner.connect(tenant.storage, tenant.engine, "ann", "shop", eager))
+        .hasMessageContaining("cannot be set here");
   }
 
   @Test
