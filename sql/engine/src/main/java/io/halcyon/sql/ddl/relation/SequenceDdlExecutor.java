@@ -138,15 +138,18 @@ public final class SequenceDdlExecutor {
       requireInBounds(
           changed, editor.session().services().sequences().position(sequence.id()).last());
     }
+    if (changed.cycle() && !changed.values().equals(sequence.values())) {
+      return withCopiedCounter(changed);
+    }
     // A new start value applies at the next restart, even if no value has been used yet.
     return changed.start() == sequence.start()
         ? changed
         : changed.restarted(sequence.position(), sequence.first());
   }
 
-  /// Returns a sequence that continues from a copy of its counter, for a change of direction.
-  /// Otherwise the values issued in the new direction would be issued again after a rollback, and
-  /// to other sessions in the meantime.
+  /// Returns a sequence that continues from a copy of its counter, for a change of its direction or
+  /// of where it wraps around. Otherwise the counter could go back, and its values would be issued
+  /// again after a rollback, and to other sessions in the meantime.
   private SequenceDescriptor withCopiedCounter(SequenceDescriptor sequence) {
     SequenceAccess sequences = editor.session().services().sequences();
     SequenceAccess.SequencePosition now = sequences.position(sequence.id());

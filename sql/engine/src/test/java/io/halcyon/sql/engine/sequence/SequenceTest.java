@@ -124,6 +124,24 @@ class SequenceTest {
   }
 
   @Test
+  void aCycleThatIsNotCommittedGivesNoValueTwice() {
+    sql.run("create sequence s");
+    sql.run("select setval('s', 10)");
+
+    sql.block(
+        () -> {},
+        "savepoint",
+        "alter sequence s maxvalue 10 cycle",
+        "select nextval('s')",
+        "rollback to");
+
+    assertThat(sql.run("select nextval('s')")).containsExactly("11");
+    sql.run("alter sequence s maxvalue 12 cycle");
+    assertThat(sql.run("select nextval('s') from generate_series(1, 2)"))
+        .containsExactly("12", "1");
+  }
+
+  @Test
   void aRouterForgetsTheSequencesThatAreGone() {
     sql.run("create sequence kept cache 10");
     sql.run("select nextval('kept')");
