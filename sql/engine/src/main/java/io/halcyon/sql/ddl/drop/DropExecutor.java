@@ -336,7 +336,7 @@ public final class DropExecutor {
     }
   }
 
-  /// Removes the foreign keys and functions that depend on an index that is being dropped.
+  /// Removes the foreign keys and the stored SQL that depend on an index that is being dropped.
   ///
   /// @param part describes the index or its constraint in messages
   /// @throws SqlError 2BP01 if there are any and `cascade` is false
@@ -345,17 +345,24 @@ public final class DropExecutor {
     String needed = editor.names().index(table, index);
     List<String> dependents =
         removeOrListForeignKeysTo(table, key -> key.index() == index.number(), needed, cascade);
-    // A view has an index by name, and takes any later index of that name.
     Reference reference = new Reference(Reference.Kind.INDEX, table.id(), index.id());
+    var texts = new DependentTexts(editor, cascade, Set.of());
+    // Only a function can name the constraint, in ON CONFLICT.
     dependents.addAll(
-        new DependentTexts(editor, cascade, Set.of())
-            .removeTexts(
-                table.id(),
-                text ->
-                    text.owner() instanceof FunctionDescriptor
-                        && editor.snapshot().references().of(text).contains(reference),
-                part));
+        texts.removeTexts(
+            table.id(), text -> isOfFunction(text) && refersTo(text, reference), part));
+    dependents.addAll(
+        texts.removeTexts(
+            table.id(), text -> !isOfFunction(text) && refersTo(text, reference), needed));
     requireNoDependents(dependents, part);
+  }
+
+  private static boolean isOfFunction(StoredText text) {
+    return text.owner() instanceof FunctionDescriptor;
+  }
+
+  private boolean refersTo(StoredText text, Reference reference) {
+    return editor.snapshot().references().of(text).contains(reference);
   }
 
   /// Removes the views, policies and functions that group a table by its primary key.
