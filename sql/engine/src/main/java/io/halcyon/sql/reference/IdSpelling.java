@@ -268,8 +268,8 @@ final class IdSpelling implements Spelling {
     if (own != null) {
       return byId(IdName.Kind.OBJECT, own.id());
     }
-    Collation found = view.collation(name.parts());
-    return found != null && found.asciiOnly() && !name.at().stored()
+    Collation found = name.at().stored() ? null : view.collation(name.parts());
+    return found != null && found.asciiOnly()
         ? new QualifiedName(
             GENERATED,
             List.of("pg_catalog", view.collationName(found.oid()) + Collation.ASCII_MARK))

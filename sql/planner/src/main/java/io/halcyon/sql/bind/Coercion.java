@@ -8,6 +8,7 @@ import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.bound.CustomNames;
 import io.halcyon.sql.bound.ReferenceListener;
 import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
@@ -239,10 +240,14 @@ final class Coercion {
     try {
       String text = (String) constant.value();
       Integer own = custom.searchObject(target, text);
+      // In stored SQL, the name of a built-in object does not depend on the reader's path.
+      Integer builtIn = constant.at().stored() ? SearchObjects.builtInId(target, text) : null;
       Object value;
       if (own != null) {
         chosen(own, constant.at());
         value = own.longValue();
+      } else if (builtIn != null) {
+        value = builtIn.longValue();
       } else if (references.takesObjectName(target, text, constant.at())) {
         return deferred(constant, target);
       } else {

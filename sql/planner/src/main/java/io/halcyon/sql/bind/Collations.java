@@ -30,7 +30,10 @@ public record Collations(Catalog catalog) {
       throw new SqlError(
           SqlState.DATATYPE_MISMATCH, "collations are not supported by type " + type, at);
     }
-    Collation found = catalog.collation(name.parts());
+    // In stored SQL, the name of a predefined collation does not depend on the reader's path.
+    boolean predefined = name.at().stored() && Catalog.BUILT_IN.collation(name.parts()) != null;
+    Collation found =
+        catalog.collation(predefined ? List.of("pg_catalog", name.last()) : name.parts());
     if (found == null) {
       throw missing(name).at(at);
     }

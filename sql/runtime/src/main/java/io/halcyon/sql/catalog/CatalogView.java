@@ -365,6 +365,10 @@ public final class CatalogView implements Catalog {
       return own.definition().refreshed();
     }
     Collation found = Catalog.BUILT_IN.collation(name);
+    if (found != null) {
+      ShadowedBuiltIns.refuse(
+          name, searchPath, snapshot, schema -> snapshot.collation(schema, name.getLast()) != null);
+    }
     if (Collation.DEFAULT.equals(found)) {
       return Objects.requireNonNullElse(defaultCollation(), Collation.DEFAULT);
     }

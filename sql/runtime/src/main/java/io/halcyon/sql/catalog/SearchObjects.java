@@ -140,21 +140,43 @@ public record SearchObjects(@Nullable CatalogSnapshot catalog, List<String> path
     }
     for (String schemaName : schemas) {
       SchemaDescriptor schema = catalog == null ? null : catalog.schema(schemaName);
-      if (catalog != null && schema != null) {
-        List<D> found =
-            CatalogSnapshot.only(
-                kind, catalog.holders(new ObjectName(schema.id(), name.getLast())));
-        if (!found.isEmpty()) {
-          return found.getFirst();
-        }
+      D found = schema == null ? null : inSchema(kind, schema.id(), name.getLast());
+      if (found != null) {
+        return found;
       }
     }
     return null;
   }
 
+  private <D extends CustomObject> @Nullable D inSchema(Class<D> kind, int schema, String name) {
+    List<D> found =
+        catalog == null
+            ? List.of()
+            : CatalogSnapshot.only(kind, catalog.holders(new ObjectName(schema, name)));
+    return found.isEmpty() ? null : found.getFirst();
+  }
+
+  /// As {@link #find}, but refuses a {@linkplain ShadowedBuiltIns shadowed} name.
+  private <D extends CustomObject> @Nullable D resolve(Class<D> kind, List<String> name) {
+    D found = find(kind, name);
+    if (catalog != null && found != null && OBJECTS.containsKey(found.id())) {
+      ShadowedBuiltIns.refuse(
+          name, path, catalog, schema -> inSchema(kind, schema, name.getLast()) != null);
+    }
+    return found;
+  }
+
+  /// Returns the id of the built-in object that a literal of a type names; null if there is none.
+  public static @Nullable Integer builtInId(SqlType type, String literal) {
+    Class<? extends CustomObject> kind = kindOf(type);
+    CustomObject found =
+        kind == null || literal.isBlank() ? null : BUILT_IN.find(kind, QuotedName.parts(literal));
+    return found == null ? null : found.id();
+  }
+
   /// @throws SqlError 42704 if there is none
   public <D extends CustomObject> D require(Class<D> kind, List<String> name) {
-    D found = find(kind, name);
+    D found = resolve(kind, name);
     if (found == null) {
       throw missing(kind, String.join(".", name));
     }
@@ -202,7 +224,7 @@ public record SearchObjects(@Nullable CatalogSnapshot catalog, List<String> path
   ///
   /// @throws SqlError 22023 if there is no such configuration
   public String settingValue(String name) {
-    CustomObject found = find(SearchConfigurationDescriptor.class, QuotedName.parts(name));
+    CustomObject found = resolve(SearchConfigurationDescriptor.class, QuotedName.parts(name));
     if (found == null) {
       throw new SqlError(
           SqlState.INVALID_PARAMETER_VALUE,
