@@ -1,5 +1,8 @@
 package io.halcyon.router;
 
+import io.halcyon.router.backup.SettingBackups;
+import io.halcyon.sql.settings.SystemSettings;
+import io.halcyon.sql.engine.schemachange.JobControl;
 import io.halcyon.proto.v1.RouterStatus;
 import io.halcyon.router.backup.BackupJobs;
 import io.halcyon.router.backup.BackupServices;
@@ -17,12 +20,15 @@ record BackupComponent(Exporter exporter, Loader loader, TableRestores tables, B
       RouterContext context,
       DispatchComponent dispatch,
       ClusterComponent cluster,
-      EngineComponent sql) {
+      EngineComponent sql, SystemSettings systemSettings) {
     RouterIdentity identity = context.identity();
     var exporter =
         new Exporter(dispatch.dispatcher(), dispatch.transactions().protectedTimestamps());
+    JobControl control = sql.engine().jobControl();
+    var settings = new SettingBackups(context.view(), sql.storage(), control, systemSettings);
+    control.runners().onSearch(settings::saveIfChanged);
     var tables =
-        new TableRestores(sql.storage(), sql.engine(), cluster.operators(), context.view());
+        new TableRestores(sql.storage(), sql.engine(), cluster.operators(), context.view(), settings);
     var jobs =
         new BackupJobs(
             new BackupServices(
@@ -30,7 +36,7 @@ record BackupComponent(Exporter exporter, Loader loader, TableRestores tables, B
                 tables,
                 sql.bulk(),
                 sql.storage(),
-                sql.engine().jobControl(),
+                control,
                 cluster.operators(),
                 context.view(),
                 context.clock(),

@@ -158,7 +158,7 @@ public final class Router implements AutoCloseable {
       MonitoringComponent monitoring,
       SessionComponent sessions,
       KvTransactions blocking) {
-    var backups = BackupComponent.start(context, dispatch, cluster, sql);
+    var backups = BackupComponent.start(context, dispatch, cluster, sql, monitoring.settings());
     return new RouterServer.Services(
         dispatch.kvHandler(),
         dispatch.txnSessions(),

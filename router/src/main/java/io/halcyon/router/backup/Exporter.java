@@ -1,5 +1,11 @@
 package io.halcyon.router.backup;
 
+import io.halcyon.sql.catalog.store.SavedCatalog;
+import io.halcyon.sql.catalog.store.DatabaseRows;
+import io.halcyon.core.backup.RecordWriter;
+import io.halcyon.core.backup.RecordReader;
+import java.util.Set;
+import java.util.List;
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
@@ -130,9 +136,7 @@ public final class Exporter {
         page = ShardExportResponse.getDefaultInstance();
       }
       if (page.getResolved()) {
-        return ExportResponse.newBuilder()
-            .setRecords(page.getRecords())
-            .setCount(page.getCount())
+        return records(page, request.getObjectIdsList())
             .setResume(page.getResume())
             .setResumeTimestamp(page.getResumeTimestamp())
             .setAllVersions(request.getAllVersions())
@@ -146,6 +150,29 @@ public final class Exporter {
       }
       BlockingShardClient.pause(BACKOFF.delay(retry));
     }
+  }
+
+  /// @param objects limits the catalog's rows, unless it is empty
+  private static ExportResponse.Builder records(ShardExportResponse page, List<Integer> objects) {
+    if (objects.isEmpty() || page.getCount() == 0) {
+      return ExportResponse.newBuilder().setRecords(page.getRecords()).setCount(page.getCount());
+    }
+    var rows = new DatabaseRows(Set.copyOf(objects));
+    var kept = new RecordWriter(page.getRecords().size());
+    for (var record = new RecordReader(page.getRecords().toByteArray()); record.next(); ) {
+      byte[] key = record.key();
+      if (record.isDeletion() || !SavedCatalog.contains(key)) {
+        kept.copy(record);
+        continue;
+      }
+      byte[] value = rows.saved(new SavedCatalog.Row(key, record.value()));
+      if (value != null) {
+        kept.version(key, record.timestamp(), record.expiresAtMillis(), value);
+      }
+    }
+    return ExportResponse.newBuilder()
+        .setRecords(ByteString.copyFrom(kept.buffer(), 0, kept.size()))
+        .setCount(kept.count());
   }
 
   private static void check(ExportRequest request) {

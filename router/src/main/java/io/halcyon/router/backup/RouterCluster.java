@@ -53,7 +53,7 @@ final class RouterCluster implements Loads, BackupRegistry {
   @Override
   public BeginExportResponse begin(BeginExportRequest request) {
     return retried(() ->
-        services.tables().withDatabase(services.exporter().begin(request), request.getDatabase()));
+        services.tables().beginExport(services.exporter(), request));
   }
 
   @Override

@@ -1,5 +1,8 @@
 package io.halcyon.router.backup;
 
+import io.halcyon.proto.v1.BeginExportRequest;
+import java.util.Set;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.core.backup.MalformedRecordsException;
 import io.halcyon.core.backup.RecordReader;
 import io.halcyon.core.failure.Failure;
@@ -48,9 +51,11 @@ public final class TableRestores {
   private final DistributedSqlEngine engine;
   private final ClusterAdmin admin;
   private final ClusterView view;
+  private final SettingBackups settings;
 
   public TableRestores(
-      Storage storage, DistributedSqlEngine engine, ClusterAdmin admin, ClusterView view) {
+      Storage storage, DistributedSqlEngine engine, ClusterAdmin admin, ClusterView view, SettingBackups settings) {
+    this.settings = settings;
     this.admin = admin;
     this.view = view;
     this.storage = storage;
@@ -97,6 +102,7 @@ public final class TableRestores {
     return answer(() -> {
       TableRestore restore = restore(request.getTables());
       TableRestore.Loaded loaded = restore.inspect(storage, request.getNumbersMap());
+      settings.restore(restore.settings());
       engine.analyzeSoon(
           engine.changeCatalog(transaction -> {
             alongside.accept(transaction);
@@ -106,21 +112,32 @@ public final class TableRestores {
     });
   }
 
-  /// Adds to the plan of an export which storage ids a database had at its timestamp.
+  /// Begins an export. A new timestamp is chosen after the settings have been saved.
+  public BeginExportResponse beginExport(Exporter exporter, BeginExportRequest request) {
+    if (request.getAtTimestamp() == 0) {
+      settings.save();
+    }
+    return withDatabase(exporter.begin(request), request.getDatabase());
+  }
+
+  /// Adds to the plan of an export which storage ids and objects a database had at its timestamp.
   ///
   /// @param name as in SQL; empty for no database
-  public BeginExportResponse withDatabase(BeginExportResponse plan, String name) {
+  private BeginExportResponse withDatabase(BeginExportResponse plan, String name) {
     if (name.isEmpty()) {
       return plan;
     }
     return answer(() -> {
       var database =
           DatabaseStorage.of(storage.readSnapshotAt(plan.getAtTimestamp(), this::catalogOf), name);
+      // The previous release would look for an incremental backup's catalog in its base too.
+      boolean limited = Finalization.isDone(storage.clusterVersion());
       return plan.toBuilder()
           .setDatabase(
               ExportedDatabase.newBuilder()
                   .setName(database.name())
-                  .addAllStorageIds(database.storageIds()))
+                  .addAllStorageIds(database.storageIds())
+.addAllObjectIds(limited ? database.objectIds() : Set.of()))
           .build();
     });
   }
@@ -130,7 +147,7 @@ public final class TableRestores {
     SavedCatalog saved =
         scope.read(new SavedRows(each -> forEachRow(tables, each), ValueLimit.BYTES_MAX));
     return new TableRestore(
-        tables.getIgnorePlacement() ? saved.withoutPlacement() : saved, scope, this::catalogOf);
+        tables.getIgnorePlacement() ? saved.forTrial() : saved, scope, this::catalogOf);
   }
 
   /// Reads only what differs from the router's catalog.

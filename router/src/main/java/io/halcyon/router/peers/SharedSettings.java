@@ -84,13 +84,7 @@ public final class SharedSettings implements SystemSettings {
     if (!isolation.configured().equals(ClusterIsolation.BUILT_IN)) {
       altered.put(TransactionModes.DEFAULT_ISOLATION, isolation.configured());
     }
-    state
-        .getSettingsMap()
-        .forEach((key, value) -> {
-          if (key.startsWith(ClusterSettings.SQL_PREFIX)) {
-            altered.put(key.substring(ClusterSettings.SQL_PREFIX.length()), value);
-          }
-        });
+    altered.putAll(ClusterSettings.ofSql(state.getSettingsMap()));
     String slow = altered.getOrDefault(SystemSettingRules.SLOW_STATEMENT, "");
     statements.slowMillis(slow.matches("-?[0-9]{1,10}") ? Long.valueOf(slow) : null);
     Values next =

@@ -44,7 +44,7 @@ final class BackupService extends BackupGrpc.BackupImplBase {
   @Override
   public void beginExport(
       BeginExportRequest request, StreamObserver<BeginExportResponse> observer) {
-    answer(observer, () -> tables.withDatabase(exporter.begin(request), request.getDatabase()));
+    answer(observer, () -> tables.beginExport(exporter, request));
   }
 
   @Override

@@ -3,14 +3,15 @@ package io.halcyon.backup;
 import io.halcyon.core.backup.RecordReader;
 import io.halcyon.core.key.StoredKey;
 
-/// The SQL catalog keys that a restore needs: the catalog objects and the next ID. See
+/// The SQL catalog keys that a restore needs: the settings of `ALTER SYSTEM`, the catalog objects and the next ID. See
 /// `io.halcyon.sql.catalog.store.CatalogIndex`. Stateless.
 public final class CatalogKeys {
+  private static final KeyRange SETTINGS = indexes(0, 1);
   public static final KeyRange OBJECTS = indexes(1, 2);
   private static final KeyRange NEXT_ID = indexes(3, 4);
 
-  /// Covers both the objects and the next ID.
-  public static final KeyRange RANGE = indexes(1, 4);
+  /// Covers all three.
+  public static final KeyRange RANGE = indexes(0, 4);
 
   private CatalogKeys() {}
 
@@ -21,6 +22,6 @@ public final class CatalogKeys {
   }
 
   public static boolean contain(RecordReader record) {
-    return OBJECTS.contains(record) || NEXT_ID.contains(record);
+    return SETTINGS.contains(record) || OBJECTS.contains(record) || NEXT_ID.contains(record);
   }
 }

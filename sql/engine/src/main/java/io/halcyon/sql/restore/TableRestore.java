@@ -78,6 +78,9 @@ public final class TableRestore {
       notes.add(
           "indexes with an expression or a predicate are rebuilt in the background, and halcyon doctor lists them until then; a unique one takes no new keys meanwhile");
     }
+    if (!settings().isEmpty()) {
+      notes.add("these settings of ALTER SYSTEM are restored: " + String.join(", ", settings().keySet()));
+    }
     if (scope.tables().isEmpty()) {
       notes.addAll(ReplicationNotes.ofDatabases(objects));
       return notes;
@@ -87,6 +90,12 @@ public final class TableRestore {
     notes.addAll(
         ReplicationNotes.ofTables(saved.snapshot(), target, objects, selected.existingIds()));
     return notes;
+  }
+
+  /// Returns the settings of `ALTER SYSTEM` that the caller must apply before {@link #finish}, so
+  /// that the tables never appear without their auditing.
+  public Map<String, String> settings() {
+    return scope.isAll() ? saved.settings().values() : Map.of();
   }
 
   /// Allocates a new storage id for each storage id of the backup whose keys are needed.

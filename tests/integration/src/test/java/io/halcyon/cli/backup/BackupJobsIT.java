@@ -1,11 +1,13 @@
 package io.halcyon.cli.backup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.backup.KeyRange;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.Manifest;
+import io.halcyon.backup.restore.RestorePoint;
 import io.halcyon.backup.store.Stores;
 import io.halcyon.cli.Run;
 import io.halcyon.client.HalcyonClient;
@@ -176,6 +178,89 @@ class BackupJobsIT {
             () -> cluster.sql("BACKUP TO vault 'shop/all' WITH (incremental_from = 'shop/next')"))
         .hasMessageContaining("has fewer keys");
     cluster.sql("DROP DATABASE shop", "DROP ROLE clerk");
+  }
+
+  @Test
+  void aBackupOfOneDatabaseRevealsNothingOfTheOthers() throws Exception {
+    cluster.sql(
+        "CREATE DATABASE acme",
+        "CREATE DATABASE hidden_database",
+        "CREATE USER rival PASSWORD 'p'",
+        "ALTER ROLE rival SET app.token = 'hidden setting'",
+        "COMMENT ON ROLE rival IS 'hidden comment'",
+        "ALTER DATABASE halcyon SET app.token = 'hidden in the first'");
+    cluster.sqlIn("acme", "CREATE TABLE own AS SELECT 1 AS n", "ALTER TABLE own OWNER TO rival");
+    cluster.sqlIn(
+        "hidden_database",
+        "CREATE FUNCTION f() RETURNS text RETURN 'hidden body'",
+        "CREATE SUBSCRIPTION s CONNECTION 'host=127.0.0.1 port=%s password=hidden' PUBLICATION p WITH (connect = false)"
+            .formatted(cluster.embedded().routerPostgresAddress().replaceAll(".*:", "")));
+
+    cluster.sql("BACKUP DATABASE acme TO vault 'acme/full'");
+    cluster.sqlIn("hidden_database", "CREATE TABLE hidden_table ()");
+    cluster.sql("BACKUP DATABASE acme TO vault 'acme/next' WITH (incremental_from = 'acme/full')");
+
+    var stored = new StringBuilder();
+    try (Stores stores = new Stores()) {
+      for (String name : List.of("acme/full", "acme/next")) {
+        var backup = new BackupDirectory(stores.at(vault.resolve(name).toString()), null);
+        RestorePoint.of(backup, 0)
+            .forEach(KeyRange.ALL, record -> stored.append(new String(record.value(), UTF_8)));
+      }
+    }
+    cluster.sqlIn(
+        "hidden_database", "ALTER SUBSCRIPTION s SET (slot_name = NONE)", "DROP SUBSCRIPTION s");
+    cluster.sql(
+        "DROP DATABASE hidden_database",
+        "DROP DATABASE acme",
+        "ALTER DATABASE halcyon RESET ALL",
+        "RESTORE FROM vault 'acme/next'");
+    String owner =
+        cluster.sqlIn("acme", "SELECT tableowner FROM pg_tables WHERE tablename = 'own'");
+    cluster.sql("DROP DATABASE acme", "DROP ROLE rival");
+
+    assertThat(stored.toString()).contains("rival").doesNotContain("hidden", "SCRAM", "\"big\"");
+    assertThat(owner).isEqualTo("rival");
+    assertThat(BackupCommands.halcyon("backup", "try", vault.resolve("acme/next").toString()).out())
+        .contains("1 rows in 1 tables of 2 databases");
+  }
+
+  @Test
+  void anIncrementalBackupFollowsTheNameOfItsDatabase() throws Exception {
+    cluster.sql("CREATE DATABASE live", "CREATE DATABASE staged");
+    cluster.sqlIn("live", "CREATE TABLE old AS SELECT 1 AS n");
+    cluster.sqlIn("staged", "CREATE TABLE new AS SELECT 2 AS n");
+    cluster.sql(
+        "BACKUP DATABASE live TO vault 'live/full'",
+        "ALTER DATABASE live RENAME TO retired",
+        "ALTER DATABASE staged RENAME TO live",
+        "BACKUP DATABASE live TO vault 'live/next' WITH (incremental_from = 'live/full')",
+        "DROP DATABASE live",
+        "DROP DATABASE retired",
+        "RESTORE FROM vault 'live/next'");
+
+    assertThat(cluster.sqlIn("live", "SELECT concat(n, to_regclass('old')) FROM new"))
+        .isEqualTo("2");
+    cluster.sql("DROP DATABASE live");
+  }
+
+  @Test
+  void aRecurringJobSaysThatItsDirectoryIsLostAndGoesOnWhenItReturns() throws Exception {
+    String id = cluster.sql("BACKUP TO vault 'mounted' WITH (every = '1d', prefix = 'none/')");
+    cluster.awaitThat(id, "high_water IS NOT NULL");
+
+    Path aside = Files.move(vault, directory.resolve("unmounted"));
+    try {
+      cluster.awaitThat(id, "error LIKE '%cannot use destination%' AND error_code = '58030'");
+      assertThat(command("doctor").out()).containsPattern("job " + id + " .*cannot use");
+      assertThat(vault).doesNotExist();
+    } finally {
+      Files.move(aside, vault);
+    }
+
+    cluster.awaitThat(id, "status = 'running' AND error IS NULL");
+    cluster.sql("CANCEL JOB " + id);
+    cluster.await(id, "canceled");
   }
 
   @Test

@@ -148,7 +148,7 @@ class CatalogRestoreIT {
   }
 
   @Test
-  void aTrialReadsEveryStoredRowOfEveryDatabase() throws Exception {
+  void aTrialReadsEveryStoredRowAndARestoreBringsSystemSettingsBack() throws Exception {
     Path backup = directory.resolve("trial");
     try (EmbeddedCluster source = Halcyon.cluster(1).shards(1).start()) {
       sql(source, "CREATE DATABASE shop");
@@ -172,11 +172,20 @@ class CatalogRestoreIT {
           ALTER DATABASE shop SET statement_timeout = 1;
           ALTER DATABASE halcyon SET default_transaction_read_only = on
           """);
+      sql(source, "ALTER SYSTEM SET TimeZone = 'Asia/Tokyo'");
+      sql(source, "ALTER SYSTEM SET pgaudit.log = 'write'");
       assertThat(halcyon("backup", "create", router(source), "--to=" + backup).code()).isZero();
       assertThat(restore(source, backup).err()).contains("the cluster has tables or other objects");
     }
     Run tried = halcyon("backup", "try", backup.toString());
     assertThat(tried.err()).isEmpty();
     assertThat(tried.out()).contains("1,423 rows in 4 tables of 3 databases");
+
+    try (EmbeddedCluster target = Halcyon.cluster(1).shards(1).start()) {
+      Run restored = restore(target, backup);
+      assertThat(sql(target, "SELECT current_setting('TimeZone'), current_setting('pgaudit.log')"))
+          .isEqualTo("Asia/Tokyo,write");
+      assertThat(restored.out() + restored.err()).contains("pgaudit.log, timezone");
+    }
   }
 }

@@ -223,6 +223,7 @@ public final class BackupRun {
             Randomness.identity(),
             now.getAtTimestamp(),
             ranges,
+            now.getDatabase().getObjectIdsList(),
             leases.build(),
             fileBytes));
   }
@@ -235,18 +236,19 @@ public final class BackupRun {
       throw new BackupException("a router is too old for --database; upgrade all routers");
     }
     return new Manifest.Database(
-        now.getDatabase().getName(), now.getDatabase().getStorageIdsList());
+        now.getDatabase().getName(), now.getDatabase().getStorageIdsList(), now.getDatabase().getObjectIdsCount() > 0);
   }
 
   /// A storage id that the base lacks is exported in full: it may have been filled before the base,
-  /// and published after it.
+  /// and published after it. So is the database's own catalog, because another database may have had
+  /// its name in the base.
   private static List<ExportTask.Range> ranges(
       Manifest.Database database, @Nullable Manifest base) {
     long since = base == null ? 0 : base.timestamp();
     Manifest.Database before = base == null ? null : base.database();
     Set<Integer> known = Set.copyOf((before == null ? database : before).storageIds());
     List<ExportTask.Range> ranges = new ArrayList<>();
-    ranges.add(new ExportTask.Range(CatalogKeys.RANGE, since));
+    ranges.add(new ExportTask.Range(CatalogKeys.RANGE, database.ownCatalog() ? 0 : since));
     for (int id : database.storageIds()) {
       var next = new ExportTask.Range(KeyRange.storage(id), known.contains(id) ? since : 0);
       ExportTask.Range last = ranges.getLast();

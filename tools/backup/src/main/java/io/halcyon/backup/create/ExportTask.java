@@ -1,5 +1,6 @@
 package io.halcyon.backup.create;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.halcyon.backup.KeyRange;
 import io.halcyon.backup.LeasedKeys;
@@ -25,13 +26,19 @@ import java.util.List;
 /// @param location that of the backup
 /// @param claim the id of its {@link BackupClaim}
 /// @param ranges disjoint and ascending
+/// @param objects the ids to which the catalog, which is then the first range, is limited; empty for all
 /// @param fileBytes a file ends with the page in which its records reach this size
 @JsonTypeName("export")
 public record ExportTask(
-    String location, long claim, long at, List<Range> ranges, LeasedKeys leased, long fileBytes)
+    String location, long claim, long at, List<Range> ranges, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Integer> objects, LeasedKeys leased, long fileBytes)
     implements Task<Exports> {
   /// @param since 0 for all keys; else only those that were written or deleted after it
   public record Range(KeyRange keys, long since) {}
+
+  public ExportTask {
+    // The field is absent if there are none.
+    objects = objects == null ? List.of() : List.copyOf(objects);
+  }
 
   @Override
   public Work<Exports> open(BackupDirectory root) throws IOException {
@@ -81,6 +88,7 @@ public record ExportTask(
             part,
             TokenExports.request(range.keys(), at)
                 .setSinceTimestamp(range.since())
+                .addAllObjectIds(index == 0 ? objects : List.of())
                 .setLimitBytes(pace.pageBytes())
                 .setPlace(target.store().place())
                 .build());

@@ -46,7 +46,12 @@ public record Manifest(
   ///
   /// @param name as in SQL
   /// @param storageIds those of its keys, ascending
-  public record Database(String name, List<Integer> storageIds) {
+  /// @param ownCatalog whether the backup has all of this database's catalog, even if it is
+  ///   incremental, and nothing of the others'. Before 0.6.0 it had the cluster's
+  public record Database(
+      String name,
+      List<Integer> storageIds,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean ownCatalog) {
     public Database {
       storageIds = List.copyOf(storageIds);
     }
@@ -72,6 +77,11 @@ public record Manifest(
   /// Returns whether the backup has only one database or one prefix.
   public boolean partial() {
     return !new KeyRange(start, end).isAll();
+  }
+
+  /// See {@link Database#ownCatalog}.
+  public boolean hasOwnCatalog() {
+    return database != null && database.ownCatalog();
   }
 
   /// Returns the timestamp after which this backup contains all writes; 0 for a full backup.

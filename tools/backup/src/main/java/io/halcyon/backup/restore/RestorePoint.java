@@ -115,9 +115,16 @@ public final class RestorePoint {
           }
         };
     for (Chain.Link link : chain.links()) {
+      boolean replaced = chain.newest().hasOwnCatalog() && !link.equals(chain.links().getLast());
+      RecordVisitor current =
+          record -> {
+            if (!replaced || !CatalogKeys.RANGE.contains(record)) {
+              inRange.visit(record);
+            }
+          };
       for (DataFile file : link.manifest().files()) {
         if (range.meets(file.firstKey(), file.lastKey())) {
-          read(link, file, range, inRange);
+          read(link, file, range, current);
         }
       }
     }

@@ -1,5 +1,7 @@
 package io.halcyon.backup.restore;
 
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.Failure;
 import io.halcyon.backup.BackupException;
 import io.halcyon.backup.CatalogKeys;
 import io.halcyon.backup.KeyRange;
@@ -106,8 +108,7 @@ public final class RestoreRun {
       return new Result(point.timestamp(), execution.records(), List.of());
     }
     Selection selection = selection(newest);
-    String source = selection.isAll() ? newest.clusterId() : "";
-    try (Tables tables = new Tables(execution, point.catalog(), selection, source)) {
+    try (Tables tables = beginTables(point, selection)) {
       requireRows(newest.database(), selection, tables.numbers().keySet());
       load(point, new RestoreFilter(pairs, leased, new TreeMap<>(tables.numbers())));
       List<String> notes = new ArrayList<>(tables.notes());
@@ -118,6 +119,22 @@ public final class RestoreRun {
       publishing.accept(result);
       tables.finish();
       return result;
+    }
+  }
+
+  private Tables beginTables(RestorePoint point, Selection selection)
+      throws IOException, InterruptedException {
+    Manifest newest = point.chain().newest();
+    try {
+      return new Tables(execution, point.catalog(), selection, selection.isAll() ? newest.clusterId() : "");
+    } catch (HalcyonException e) {
+      Manifest.Database held = newest.database();
+      if (held == null
+          || !(e.failure() instanceof Failure.Invalid)
+          || selection.tables().stream().allMatch(name -> name.startsWith(held.name() + "."))) {
+        throw e;
+      }
+      throw new BackupException(e.getMessage() + "; the backup has only the database " + held.name(), e);
     }
   }
 
@@ -169,6 +186,7 @@ public final class RestoreRun {
         : request.selection();
   }
 
+  /// A backup of 0.5.0 has the definitions of other databases, without their rows.
   private static void requireRows(
       Manifest.@Nullable Database held, Selection selection, Set<Integer> storageIds) {
     if (held != null

@@ -291,7 +291,7 @@ class RetentionPropertyTest {
             List.of(FILE),
             scope.database().isEmpty()
                 ? null
-                : new Manifest.Database(scope.database(), List.of(random.nextInt(100, 200))));
+                : new Manifest.Database(scope.database(), List.of(random.nextInt(100, 200)), true));
     target.finish(target.encode(manifest));
     present.add(new Taken(target, packed(now), cluster, kind, base, manual));
     return present.getLast();

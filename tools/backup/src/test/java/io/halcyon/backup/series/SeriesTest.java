@@ -113,7 +113,7 @@ class SeriesTest {
 
   private void onlyDatabase(String name) {
     range = KeyRange.SQL;
-    database = new Manifest.Database(name, List.of());
+    database = new Manifest.Database(name, List.of(), true);
   }
 
   private List<String> left() throws IOException {

@@ -130,9 +130,13 @@ final class VerifyBackupCommand implements Callable<Integer> {
       rows.add(new SavedCatalog.Row(record.key(), record.value()));
     }
     LiveKeys live = new LiveKeys(SavedCatalog.read(rows));
+    RestorePoint point = RestorePoint.of(backup, reference.timestamp());
+    boolean sameCatalog =
+        point.chain().newest().hasOwnCatalog() == reference.chain().newest().hasOwnCatalog();
     return Comparison.requireEqual(
-        RestorePoint.of(backup, reference.timestamp()),
+        point,
         reference,
-        record -> !record.isSql() || CatalogKeys.contain(record) || live.contains(record.key()));
+        record ->
+            CatalogKeys.contain(record) ? sameCatalog : !record.isSql() || live.contains(record.key()));
   }
 }

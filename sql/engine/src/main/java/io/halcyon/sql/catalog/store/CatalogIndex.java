@@ -7,6 +7,8 @@ import io.halcyon.core.key.StoredKey;
 /// They are listed in one place to keep the numbers unique, because a scan of an index assumes that
 /// all its keys are of one kind.
 public enum CatalogIndex {
+  /// See {@link SavedSettings}.
+  SAVED_SETTINGS(0),
   /// See {@link CatalogStore}, also for the next two.
   OBJECTS(1),
   VERSION(2),

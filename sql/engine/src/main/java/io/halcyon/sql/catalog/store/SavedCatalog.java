@@ -21,7 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/// The catalog in a backup: its objects and its next object id. The other rows of the catalog's
+/// The catalog in a backup: its objects, its next object id and the settings of `ALTER SYSTEM`. The other rows of the catalog's
 /// table belong to the source cluster and are ignored. Immutable.
 public final class SavedCatalog {
   /// A row of the catalog's table.
@@ -30,7 +30,7 @@ public final class SavedCatalog {
       return index() == CatalogIndex.OBJECTS.number();
     }
 
-    private int index() {
+    int index() {
       return (key[TABLE.length] & 0xFF) << 8 | (key[TABLE.length + 1] & 0xFF);
     }
   }
@@ -40,12 +40,14 @@ public final class SavedCatalog {
   private final List<Descriptor> objects;
   private final CatalogSnapshot snapshot;
   private final int nextId;
+  private final SavedSettings settings;
 
   /// The cluster version that each object needs, by id.
   private final Map<Integer, Integer> versions;
 
   /// @param stored as decoded, so their user-defined types may be unresolved
-  private SavedCatalog(List<Descriptor> stored, int nextId, Map<Integer, Integer> versions) {
+  private SavedCatalog(List<Descriptor> stored, int nextId, Map<Integer, Integer> versions, SavedSettings settings) {
+    this.settings = settings;
     this.versions = versions;
     this.snapshot = new CatalogSnapshot(0, stored);
     this.objects = Lists.map(stored, each -> Objects.requireNonNull(snapshot.find(each.id())));
@@ -66,6 +68,7 @@ public final class SavedCatalog {
     CatalogRows objects = new CatalogRows(null);
     int nextId = CatalogSnapshot.FIRST_USER_ID;
     Map<Integer, Integer> versions = new HashMap<>();
+    SavedSettings settings = SavedSettings.NONE;
     for (Row row : rows) {
       if (row.isObjectOrGrant()) {
         objects.add(row.value());
@@ -73,9 +76,11 @@ public final class SavedCatalog {
         objectOf(row.value()).ifPresent(object -> versions.put(object.id(), version));
       } else if (row.index() == CatalogIndex.NEXT_ID.number()) {
         nextId = ByteBuffer.wrap(row.value()).getInt();
+      } else if (row.index() == CatalogIndex.SAVED_SETTINGS.number()) {
+        settings = SavedSettings.parse(row.value());
       }
     }
-    return new SavedCatalog(objects.objects(), nextId, versions);
+    return new SavedCatalog(objects.objects(), nextId, versions, settings);
   }
 
   /// Decodes one row of the catalog's objects, without resolving its types; empty for a grant row.
@@ -85,8 +90,9 @@ public final class SavedCatalog {
     return row.objects().stream().findAny();
   }
 
-  /// Returns a copy whose tablespaces have no placement constraints.
-  public SavedCatalog withoutPlacement() {
+  /// Returns a copy for a temporary cluster: without settings, and with tablespaces that have no
+  /// placement constraints.
+  public SavedCatalog forTrial() {
     return new SavedCatalog(
         Lists.map(
             objects,
@@ -95,7 +101,7 @@ public final class SavedCatalog {
                     ? tablespace.with(PlacementOptions.NONE)
                     : each),
         nextId,
-        versions);
+        versions, SavedSettings.NONE);
   }
 
   /// Returns a copy in which the indexes that an earlier release has computed are invalid. The
@@ -116,7 +122,7 @@ public final class SavedCatalog {
                     ? InvalidIndexes.invalidated(table)
                     : each),
         nextId,
-        versions);
+        versions, settings);
   }
 
   /// Release 0.4.0 or an earlier one may have written the entries of a table with a lower mark.
@@ -131,6 +137,10 @@ public final class SavedCatalog {
 
   private int rootOf(TableDescriptor table) {
     return snapshot.whole().partitions().withAncestors(table).getLast().id();
+  }
+
+  public SavedSettings settings() {
+    return settings;
   }
 
   public CatalogSnapshot snapshot() {
