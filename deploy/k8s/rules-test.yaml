@@ -21,7 +21,7 @@ tests:
       - {series: 'halcyon_router_state_version', values: 7x30}
       - {series: 'halcyon_router_backup_overdue_seconds', values: 0x20 60+60x9}
       - {series: 'halcyon_router_backup_missing', values: 1x30}
-      - {series: 'halcyon_router_backup_jobs_failing', values: 0x27 1x2}
+      - {series: 'halcyon_router_backup_jobs_failing', values: 0x29 1}
       - {series: 'halcyon_router_feed_jobs_failing', values: NaN 0x29}
       - {series: 'halcyon_router_feed_jobs_lag_seconds', values: 300x30}
       - {series: 'halcyon_router_schedules_failing', values: 1x20 0x9}

@@ -169,7 +169,7 @@ groups:
       # Every router reports the whole cluster's backups, feeds and schedules, so these outlast the loss of a router.
       - alert: HalcyonBackupFailing
         expr: max by (namespace) (halcyon_router_backup_jobs_failing > 0)
-        for: 5m
+        for: 30s
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} backup jobs have failed or are retrying after an error."
@@ -197,7 +197,7 @@ groups:
           runbook: docs/operate/runbooks.md#halcyoncontinuousbackuplag
       - alert: HalcyonFeedFailing
         expr: max by (namespace) (halcyon_router_feed_jobs_failing > 0)
-        for: 5m
+        for: 30s
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} feed jobs have failed or are retrying after an error."

@@ -178,6 +178,7 @@ final class PartWorkers implements AutoCloseable {
     return !closed && running.size() < STEPS_MAX && stepsOf(open) < stepsPerStage();
   }
 
+  /// A router with an obstacle leaves the parts to others. The job's owner reports its own.
   private void claim(OpenStage open) {
     if (!mayBeginStep(open) || services.destinations().obstacle(open.spec.place()) != null) {
       return;

@@ -62,6 +62,7 @@ public final class SqlReports {
         CASE WHEN status = 'running' AND s.state IN ('stopped', 'retrying') THEN s.state
           WHEN status = 'running' AND j.error IS NOT NULL THEN 'retrying'
           ELSE status END AS status,
+        status = 'running' AND j.error_code IS NOT NULL AS blocked, high_water IS NOT NULL AS "hasHighWater",
         bytes_done AS bytes, j.lag_seconds AS "lagSeconds",
         rows_done AS rows, fraction_completed AS fraction, j.error IS NOT NULL AS "hasError",
         coalesce(s.error_code, j.error_code) AS "errorCode", s.error_table AS "errorTable",

@@ -33,8 +33,7 @@ public final class Destinations implements AutoCloseable {
   private final Map<String, Destination> byName;
   private final PeerRouters peers;
   private final Supplier<String> routerName;
-  private final Stores directories = new Stores();
-  private final Map<String, Stores> buckets = new ConcurrentHashMap<>();
+  private final Map<String, Stores> stores = new ConcurrentHashMap<>();
 
   /// @param routerName names this router in messages
   public Destinations(DestinationsConfig config, PeerRouters peers, Supplier<String> routerName) {
@@ -189,9 +188,9 @@ public final class Destinations implements AutoCloseable {
     Store store =
         switch (destination) {
           case Destination.Directory directory ->
-              directories.at(within(directory, at.name(), at.path()).toString());
+              stores.computeIfAbsent(at.name(), _ -> Stores.requiring(new SharedDirectory(directory.root()).markerFile())).at(within(directory, at.name(), at.path()).toString());
           case Destination.Bucket bucket ->
-              buckets
+              stores
                   .computeIfAbsent(at.name(), _ -> new Stores(bucket.access()))
                   .at(bucket.place() + "/" + at.path());
           case Destination.Kafka _ ->
@@ -205,7 +204,6 @@ public final class Destinations implements AutoCloseable {
 
   @Override
   public void close() {
-    directories.close();
-    buckets.values().forEach(Stores::close);
+    stores.values().forEach(Stores::close);
   }
 }

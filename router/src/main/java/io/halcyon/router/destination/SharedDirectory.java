@@ -15,6 +15,10 @@ import java.nio.file.StandardOpenOption;
 record SharedDirectory(Path root) {
   private static final String MARKER = ".halcyon-destination";
 
+  Path markerFile() {
+    return root.resolve(MARKER);
+  }
+
   /// Returns the marker's content; empty if there is none.
   ///
   /// @throws NoSuchFileException if the directory does not exist, as when a volume is not mounted
@@ -33,7 +37,7 @@ record SharedDirectory(Path root) {
     if (!marked) {
       // Of two routers that both append, each then reads the same content.
       Files.writeString(
-          root.resolve(MARKER),
+          markerFile(),
           Long.toHexString(Randomness.identity()) + "\n",
           StandardOpenOption.CREATE,
           StandardOpenOption.APPEND,

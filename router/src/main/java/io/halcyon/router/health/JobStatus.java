@@ -14,6 +14,7 @@ public record JobStatus(List<Job> jobs, List<Schedule> schedules) {
 
   /// The newest job of each kind at each location, if it has failed or has not ended. A backup that
   /// is still running, or was canceled, does not yet make up for the failure of the one before.
+  /// A restore counts only while it is retrying.
   private static final String JOBS =
       """
       SELECT * FROM (
@@ -21,6 +22,7 @@ public record JobStatus(List<Job> jobs, List<Schedule> schedules) {
           date_part('epoch', now() - finished) AS ended_seconds
         FROM pg_catalog.halcyon_jobs
         WHERE kind IN ('continuous backup', 'recurring backup', 'feed')
+          OR kind = 'restore' AND status = 'running' AND error IS NOT NULL
           OR kind = 'backup' AND (status = 'succeeded' OR error IS NOT NULL AND status NOT LIKE 'cancel%')
         ORDER BY kind, target, job_id DESC) newest
       WHERE status IN ('running', 'paused', 'failing', 'failed') ORDER BY job_id

@@ -121,14 +121,16 @@ const trouble = ({ errorName, errorTable }, source) =>
 function status(text, job) {
   const kind = { succeeded: "good", failed: "bad", stopped: "bad", retrying: "warn", paused: "warn", canceled: "soft" }[text] ?? "";
   const troubled = (job.hasError || job.errorName) && text !== "canceled";
+  if (job.blocked) return [element("span", text, { class: kind }), note("its router cannot use the destination; SHOW JOBS has the message")];
   return [element("span", text, { class: kind }), note(troubled ? trouble(job, job.hasError ? "SHOW JOBS" : "halcyon_subscriptions") : "")];
 }
 
 const seconds = value => duration(1000 * Math.max(0, value));
 
 // A job without an end, such as a feed, has a lag in place of a fraction.
-function progress(_, { kind, fraction, lagSeconds, rows, bytes }) {
+function progress(_, { kind, fraction, lagSeconds, hasHighWater, rows, bytes }) {
   const done = [rows ? `${count(rows)} rows` : "", bytes ? size(bytes) : ""].filter(Boolean).join(", ");
+  if (lagSeconds != null && kind === "recurring backup" && !hasHighWater) return ["has taken no backup yet", note(done)];
   if (lagSeconds != null) return [kind === "recurring backup" ? `covers up to ${seconds(lagSeconds)} ago` : `${seconds(lagSeconds)} behind`, note(done)];
   return [fraction == null ? "–" : element("progress", null, { value: fraction, title: `${Math.round(100 * fraction)} %` }), note(done)];
 }

@@ -3,6 +3,7 @@ package io.halcyon.router.destination;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.backup.store.Store;
 import io.halcyon.proto.internal.v1.RouterAnswer;
 import io.halcyon.router.peers.PeerRouters;
 import io.halcyon.sql.error.SqlError;
@@ -139,5 +140,20 @@ class DestinationsTest {
   void brokersAreJoinedByPlusBecauseACommaSeparatesDestinations() {
     assertThat(DestinationsConfig.of(Map.of("d", "kafka://a:1+b:2/shop.")).parsed())
         .containsEntry("d", new Destination.Kafka("a:1,b:2", "shop.", null));
+  }
+
+  @Test
+  void aLostMountIsNeitherCreatedAgainNorWrittenTo() throws IOException {
+    Path mount = Files.createDirectory(shared.resolve("mount"));
+    Destinations router = router(mount);
+    Store store = router.backups(router.resolve("d", "a")).store().at("b");
+
+    Files.move(mount, shared.resolve("gone"));
+    assertThatThrownBy(() -> store.write("x", new byte[1])).hasMessageContaining("not mounted");
+    assertThat(mount).doesNotExist();
+
+    Files.createDirectory(mount);
+    assertThatThrownBy(() -> store.create("x", new byte[1])).hasMessageContaining("not mounted");
+    assertThat(mount).isEmptyDirectory();
   }
 }

@@ -111,7 +111,7 @@ class JobMonitoringIT {
       awaitGauge("feed_jobs_lag_seconds", later -> later > lag);
       assertThat(halcyon("doctor").out())
           .contains("feed job " + job + " to files/feed: it is retrying after an error: ");
-      browser.awaitText("job-list", job + " feed retrying");
+      browser.awaitText("job-list", job + " feed retrying its router cannot use the destination");
     } finally {
       Files.move(aside, marker, StandardCopyOption.REPLACE_EXISTING);
     }

@@ -111,6 +111,7 @@ final class DirectoryStore implements Store {
   private PendingFile open(String name, boolean exclusive) throws IOException {
     Path file = directory.resolve(name);
     Path folder = parent(file);
+    stores.requireMounted();
     DurableFiles.createDirectories(folder);
     // Two writers that replace a file must not truncate each other's draft.
     String writer = exclusive ? "" : ".%016x".formatted(Randomness.identity());

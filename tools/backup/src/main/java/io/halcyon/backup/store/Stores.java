@@ -1,5 +1,8 @@
 package io.halcyon.backup.store;
 
+import io.halcyon.core.file.StrictFiles;
+import java.nio.file.NoSuchFileException;
+import java.io.IOException;
 import io.halcyon.backup.BackupException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -21,6 +24,7 @@ public final class Stores implements AutoCloseable {
   private final BucketAccess access;
   private final Duration timeout;
   private final Duration attemptTimeout;
+  private final @Nullable Path marker;
   private @Nullable BucketRequests client;
 
   public Stores() {
@@ -34,21 +38,34 @@ public final class Stores implements AutoCloseable {
   }
 
   public Stores(BucketAccess access) {
-    this(access, TIMEOUT_DEFAULT, attemptTimeout(TIMEOUT_DEFAULT));
+    this(access, TIMEOUT_DEFAULT, attemptTimeout(TIMEOUT_DEFAULT), null);
   }
 
   Stores(Duration timeout, Duration attemptTimeout) {
-    this(BucketAccess.STANDARD, timeout, attemptTimeout);
+    this(BucketAccess.STANDARD, timeout, attemptTimeout, null);
   }
 
-  private Stores(BucketAccess access, Duration timeout, Duration attemptTimeout) {
+  private Stores(BucketAccess access, Duration timeout, Duration attemptTimeout, @Nullable Path marker) {
+    this.marker = marker;
     this.access = access;
     this.attemptTimeout = attemptTimeout;
     this.timeout = timeout;
   }
 
+  /// Returns stores on a mounted directory, which write nothing while a file of it is missing.
+  public static Stores requiring(Path marker) {
+    return new Stores(BucketAccess.STANDARD, TIMEOUT_DEFAULT, attemptTimeout(TIMEOUT_DEFAULT), marker);
+  }
+
   private static Duration attemptTimeout(Duration timeout) {
     return Collections.max(List.of(ATTEMPT_TIMEOUT_MIN, timeout.multipliedBy(2)));
+  }
+
+  /// Keeps a writer from filling the disk beneath a lost mount.
+  void requireMounted() throws IOException {
+    if (marker != null && !StrictFiles.exists(marker)) {
+      throw new NoSuchFileException(marker.toString(), null, "the directory is not mounted, or has been moved");
+    }
   }
 
   static boolean isBucket(String place) {

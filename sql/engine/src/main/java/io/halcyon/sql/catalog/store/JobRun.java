@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param checkpoint null before the first checkpoint
 /// @param setbacks the number of takeovers and retries since the job last made progress
 /// @param trouble the reason for the last interruption; null if there was none or it is unknown
+/// @param blocked whether the trouble is that its owner cannot use the destination
 /// @param drawn the sequence values as of the checkpoint
 /// @param progress null until a job with a task has stored one
 public record JobRun(
@@ -21,11 +22,12 @@ public record JobRun(
     @Nullable Checkpoint checkpoint,
     int setbacks,
     @Nullable String trouble,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean blocked,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<DrawnValue> drawn,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable JobProgress progress) {
 
   /// The initial state of a new job.
-  public static final JobRun FIRST = new JobRun(0, List.of(), null, 0, null, List.of(), null);
+  public static final JobRun FIRST = new JobRun(0, List.of(), null, 0, null, false, List.of(), null);
 
   /// A point from which a job can resume. At `draftsAt`, its shadow storage held exactly the
   /// entries for the rows before `next`, as those rows were at `rowsAt`.
@@ -67,30 +69,38 @@ public record JobRun(
   }
 
   public JobRun leasedUntil(long timestamp) {
-    return new JobRun(timestamp, positions, checkpoint, setbacks, trouble, drawn, progress);
+    return new JobRun(timestamp, positions, checkpoint, setbacks, trouble, blocked, drawn, progress);
   }
 
   public JobRun withCheckpoint(Checkpoint now, List<Integer> taken, List<DrawnValue> values) {
     return now.rows() > (checkpoint == null ? 0 : checkpoint.rows())
-        ? new JobRun(until, taken, now, 0, null, values, progress)
-        : new JobRun(until, taken, now, setbacks, trouble, values, progress);
+        ? new JobRun(until, taken, now, 0, null, false, values, progress)
+        : new JobRun(until, taken, now, setbacks, trouble, blocked, values, progress);
   }
 
   public JobRun afterTakeover() {
-    return new JobRun(until, positions, checkpoint, setbacks + 1, trouble, drawn, progress);
+    return new JobRun(until, positions, checkpoint, setbacks + 1, trouble, blocked, drawn, progress);
   }
 
   public JobRun withoutSetbacks() {
-    return new JobRun(until, positions, checkpoint, 0, null, drawn, progress);
+    return new JobRun(until, positions, checkpoint, 0, null, false, drawn, progress);
   }
 
   /// Returns the state in which an owner hands the job over, which is no setback.
   public JobRun released() {
-    return new JobRun(0, positions, checkpoint, 0, trouble, drawn, progress);
+    return new JobRun(0, positions, checkpoint, 0, trouble, blocked, drawn, progress);
   }
 
   public JobRun interruptedBy(String problem) {
-    return new JobRun(until, positions, checkpoint, setbacks, problem, drawn, progress);
+    return new JobRun(until, positions, checkpoint, setbacks, problem, false, drawn, progress);
+  }
+
+  public JobRun blockedBy(String obstacle) {
+    return new JobRun(until, positions, checkpoint, setbacks, obstacle, true, drawn, progress);
+  }
+
+  public JobRun unblocked() {
+    return blocked ? new JobRun(until, positions, checkpoint, setbacks, null, false, drawn, progress) : this;
   }
 
   public JobProgress progressOrNone() {
@@ -100,6 +110,6 @@ public record JobRun(
   public JobRun withProgress(JobProgress now) {
     return now.equals(progress)
         ? this
-        : new JobRun(until, positions, checkpoint, 0, null, drawn, now);
+        : new JobRun(until, positions, checkpoint, 0, null, false, drawn, now);
   }
 }

@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
 /// |---|---|---|
 /// | running, paused | returns | succeeded |
 /// | running, paused | is stopped, or has a transient error | the same, when the job may go on |
+/// | running, paused | has an obstacle | the same, with the next owner |
 /// | running, paused | has another error | failing |
 /// | canceling, failing | has cleaned up | canceled, failed |
 /// | canceling, failing | cannot clean up | the same, after a backoff |
@@ -30,6 +31,7 @@ final class JobExecution<S> {
   private final JobRunner<S> runner;
   private final JobLease lease;
   private final BooleanSupplier closing;
+  private final ObstacleWatch obstacles;
   private final RunningJob<S> working;
   private final RunningJob<S> cleaning;
   private Duration backoff = BACKOFF_MIN;
@@ -45,24 +47,25 @@ final class JobExecution<S> {
     this.lease = lease;
     this.closing = closing;
     S specification = kind.specificationOf(lease.job());
-    this.working = new RunningJob<>(lease, specification, closing, false);
+    this.obstacles = new ObstacleWatch(lease, () -> runner.obstacle(specification));
+    this.working = new RunningJob<>(lease, specification, () -> closing.getAsBoolean() || obstacles.hasFound(), false);
     this.cleaning = new RunningJob<>(lease, specification, closing, true);
   }
 
   /// Returns when the job has ended or must be taken over.
   void run() {
     try (lease) {
-      String obstacle =
-          lease.job().stopping() == null ? runner.obstacle(working.specification()) : null;
-      if (obstacle != null) {
-        working.reportTrouble(obstacle);
-        // Nothing was written under this lease.
-        lease.release();
-        return;
-      }
+      boolean begun = false;
       // A runner that has returned is not called again, so its outcome is stored even at shutdown.
       while (!closing.getAsBoolean() || succeeded || failure != null) {
         lease.requireHeld();
+        if (isBlocked()) {
+          if (!begun || runner.releasesLeaseAtShutdown()) {
+            lease.release();
+          }
+          return;
+        }
+        begun = true;
         if (tryStep()) {
           return;
         }
@@ -76,6 +79,18 @@ final class JobExecution<S> {
           .addKeyValue("problem", e.getMessage())
           .log("job ended or left to others");
     }
+  }
+
+  /// Looks for an obstacle while the runner works. Called on another thread.
+  void watch() {
+    if (lease.job().stopping() == null) {
+      obstacles.poll();
+    }
+  }
+
+  /// Neither an outcome nor a cleanup waits for the destination.
+  private boolean isBlocked() {
+    return !succeeded && failure == null && lease.job().stopping() == null && obstacles.isBlocked();
   }
 
   private boolean tryStep() {

@@ -1,5 +1,6 @@
 package io.halcyon.sql.pgcatalog.monitoring;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
@@ -117,7 +118,8 @@ final class JobRows {
                   job.task() != null || job.subscription() != 0
                       ? progress.fraction()
                       : fraction(run))
-              .set("error", trouble(job, run));
+              .set("error", trouble(job, run))
+.set("error_code", run.blocked() && job.stopping() == null ? SqlState.IO_ERROR : null);
     }
   }
 
