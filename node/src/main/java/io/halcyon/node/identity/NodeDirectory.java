@@ -1,5 +1,8 @@
 package io.halcyon.node.identity;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import io.halcyon.core.file.PrivateFiles;
 import io.halcyon.core.file.DurableFiles;
 import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.hlc.PhysicalClock;
@@ -33,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe.
 public final class NodeDirectory implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(NodeDirectory.class);
   private static final String IDENTITY = "identity.properties";
   private static final long FULL_BELOW_BYTES = 1 << 20;
 
@@ -49,7 +53,7 @@ public final class NodeDirectory implements AutoCloseable {
     this.stateFiles = new StateFiles(root);
   }
 
-  /// Creates the directory if needed and locks it.
+  /// Creates the directory if needed, locks it, and closes it to other users.
   ///
   /// @throws IOException if the directory is unusable, is in use by another process, or was written
   ///   by an incompatible release; the directory is then unchanged
@@ -66,6 +70,9 @@ public final class NodeDirectory implements AutoCloseable {
     NodeDirectory directory = new NodeDirectory(root, channel, lock);
     try {
       directory.requireReadable();
+      if (!PrivateFiles.closeToOthers(root)) {
+        log.atWarn().addKeyValue("directory", root).log("other users can read the data directory; choose one that the node's user owns");
+      }
       StoreDirectory.deleteTree(directory.outgoing());
     } catch (IOException e) {
       directory.close();

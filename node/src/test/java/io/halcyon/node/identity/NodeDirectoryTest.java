@@ -229,4 +229,14 @@ class NodeDirectoryTest {
               .isInstanceOfAny(IOException.class, UncheckedIOException.class));
     }
   }
+
+  @Test
+  void anOpenDirectoryIsClosedToOthersButNotToItsGroup() throws IOException {
+    Path root = Files.createDirectory(parent.resolve("volume"));
+    Files.setAttribute(root, "unix:mode", 02775);
+
+    NodeDirectory.open(root).close();
+
+    assertThat((Integer) Files.getAttribute(root, "unix:mode") & 07777).isEqualTo(02770);
+  }
 }

@@ -1,5 +1,6 @@
 package io.halcyon.cli.cluster;
 
+import io.halcyon.core.file.PrivateFiles;
 import io.halcyon.certificates.LocalCertificates;
 import io.halcyon.chaos.cluster.LinkFaults;
 import io.halcyon.chaos.launcher.Processes;
@@ -52,6 +53,9 @@ final class ClusterControl implements AutoCloseable {
   static ClusterControl open(Path place, Terminal terminal, ClusterManifest founded)
       throws IOException {
     Path directory = Files.createDirectories(place).toAbsolutePath().normalize();
+    if (!PrivateFiles.closeToOthers(directory)) {
+      terminal.report("warning: other users can read the logs in " + directory);
+    }
     FileChannel lockFile =
         FileChannel.open(
             directory.resolve("command.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);

@@ -1,5 +1,6 @@
 package io.halcyon.cli.demo;
 
+import io.halcyon.core.file.PrivateFiles;
 import io.halcyon.cli.connection.TlsExports;
 import io.halcyon.cli.dataset.DataSet;
 import io.halcyon.cli.output.Logs;
@@ -112,7 +113,10 @@ public final class DemoCommand implements Callable<Integer> {
 
   private Path logFile() throws IOException {
     if (data != null) {
-      return Files.createDirectories(data).toAbsolutePath().resolve("halcyon.log");
+      if (!PrivateFiles.closeToOthers(Files.createDirectories(data))) {
+        terminal.report("warning: other users can read the log in " + data);
+      }
+      return data.toAbsolutePath().resolve("halcyon.log");
     }
     return Path.of(
         System.getProperty("java.io.tmpdir"),
