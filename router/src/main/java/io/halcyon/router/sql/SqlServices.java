@@ -141,7 +141,7 @@ public record SqlServices(
             Tenants.of(startup.catalog(), found.id(), caller.name()));
     SqlSession session = unlisted(settings, identity);
     SuperuserStatus.follow(session, startup.catalog());
-    session.statistics().countIn(engine.counters());
+    session.statistics().countIn(engine.counters(), engine::cachedCatalog);
     return session;
   }
 

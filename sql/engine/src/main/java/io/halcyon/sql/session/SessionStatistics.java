@@ -1,5 +1,8 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.sql.catalog.Tenants;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import java.util.function.Supplier;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.ast.Statement;
@@ -33,7 +36,7 @@ public final class SessionStatistics {
   private boolean failureCounted;
 
   private record Target(
-      LocalStatistics router, Counters database, TenantUsage usage, Stopwatch stopwatch) {}
+      LocalStatistics router, Supplier<CatalogSnapshot> catalog, Counters database, TenantUsage usage, Stopwatch stopwatch) {}
 
   private enum Stage {
     PAUSED,
@@ -50,11 +53,13 @@ public final class SessionStatistics {
   }
 
   /// Starts counting. The router's own sessions are not counted.
-  public void countIn(LocalStatistics router) {
+  ///
+  /// @param catalog supplies a recent catalog, without blocking
+  public void countIn(LocalStatistics router, Supplier<CatalogSnapshot> catalog) {
     DatabaseCounters database = router.database(identity.databaseId());
     if (database != null) {
       Stopwatch stopwatch = router.usage().openSession(identity.tenant());
-      target = new Target(router, database.own(), router.usage().of(identity.tenant()), stopwatch);
+      target = new Target(router, catalog, database.own(), router.usage().of(identity.tenant()), stopwatch);
       accountedNanos = router.clock().monotonicNanos();
       count(Counter.SESSIONS);
     }
@@ -248,7 +253,11 @@ public final class SessionStatistics {
         return;
       }
       stage = Stage.ENDED;
-      Counters counters = target.router.statement(user, identity.databaseId(), text);
+      int role =
+          user.equals(identity.user()) && identity.loginRole() != 0
+              ? identity.loginRole()
+              : Tenants.of(target.catalog.get(), identity.databaseId(), user).role();
+      Counters counters = target.router.statement(user, role, identity.databaseId(), text);
       counters.add(Counter.NANOS, nanos);
       counters.add(Counter.NANOS_MIN, nanos);
       counters.add(Counter.NANOS_MAX, nanos);

@@ -174,7 +174,7 @@ public final class SessionRunner implements Client {
             },
             memory);
     SuperuserStatus.follow(session, catalog);
-    session.statistics().countIn(engine.counters());
+    session.statistics().countIn(engine.counters(), engine::cachedCatalog);
   }
 
   public SqlSession session() {

@@ -63,8 +63,8 @@ public final class LocalStatistics implements StatisticsSource {
     return total;
   }
 
-  public Counters statement(String user, int database, StatementText text) {
-    return statements.of(new StatementKey(user, database, text.fingerprint()), text);
+  public Counters statement(String user, int role, int database, StatementText text) {
+    return statements.of(new StatementKey(user, role, database, text.fingerprint()), text);
   }
 
   @Override

@@ -13,7 +13,7 @@ class LocalStatisticsTest {
   private final LocalStatistics statistics = new LocalStatistics(SystemClock.INSTANCE);
 
   private void ran(String sql, long nanos) {
-    Counters counters = statistics.statement("ada", 1, StatementText.of(sql));
+    Counters counters = statistics.statement("ada", 0, 1, StatementText.of(sql));
     counters.add(Counter.NANOS, nanos);
     counters.add(Counter.CALLS, 1);
   }
@@ -43,7 +43,7 @@ class LocalStatisticsTest {
   void concurrentExecutionsAreAllCounted() {
     IntStream.rangeClosed(1, 20_000).parallel().forEach(i -> ran("select " + i, i));
 
-    Counters counters = statistics.statement("ada", 1, StatementText.of("select 0"));
+    Counters counters = statistics.statement("ada", 0, 1, StatementText.of("select 0"));
     assertThat(counters.get(Counter.CALLS)).isEqualTo(20_000);
     assertThat(counters.get(Counter.NANOS)).isEqualTo(200_010_000);
   }

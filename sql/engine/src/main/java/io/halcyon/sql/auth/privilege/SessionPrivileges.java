@@ -24,6 +24,12 @@ public final class SessionPrivileges {
     return user.hasPrivilegesOf(PredefinedRole.READ_ALL_STATS) || actsAs(owner);
   }
 
+  /// Like {@link #maySee(String)}, by the id of a role, which may have been dropped.
+  public boolean maySee(int owner) {
+    return user.hasPrivilegesOf(PredefinedRole.READ_ALL_STATS)
+        || (catalog.find(owner) instanceof RoleDescriptor role && user.hasPrivilegesOf(role));
+  }
+
   private boolean actsAs(String owner) {
     RoleDescriptor role = catalog.role(owner);
     return role != null && user.hasPrivilegesOf(role);

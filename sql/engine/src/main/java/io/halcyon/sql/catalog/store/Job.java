@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog.store;
 
+import io.halcyon.sql.catalog.RoleDescriptor;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Randomness;
@@ -96,6 +97,11 @@ public record Job(
     return subscription == 0 ? "schema change" : JobKind.SUBSCRIPTION.name();
   }
 
+  /// Returns the id of the role to which the job belongs; 0 if it is unknown, or there is none.
+  public int role() {
+    return task == null ? asker.role() : task.role();
+  }
+
   /// Returns the error with which the job ends once it has cleaned up; null unless it is canceling
   /// or failing.
   public @Nullable StoredError stopping() {
@@ -127,10 +133,13 @@ public record Job(
 
   /// The session state that the meaning of the statement depends on.
   ///
+  /// @param role the id of the user's role, which a later role of that name does not have; 0 if it
+  ///   has none, if a release before 0.6.0 has stored the job, or if only its task has the id
   /// @param micros `now()`, in microseconds since 2000-01-01 UTC
   /// @param settings the settings by their lower-case names
   public record Submitter(
       String user,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) int role,
       boolean authenticated,
       String database,
       int databaseId,
@@ -148,7 +157,7 @@ public record Job(
       settings = Map.copyOf(settings);
     }
 
-    public static Submitter of(SessionContext session, int databaseId) {
+    public static Submitter of(SessionContext session, CatalogSnapshot catalog, int databaseId) {
       Map<String, String> settings = new HashMap<>();
       session
           .services()
@@ -157,6 +166,7 @@ public record Job(
           .forEach(each -> settings.put(each.name().toLowerCase(Locale.ROOT), each.value()));
       return new Submitter(
           session.user(),
+          Tenants.of(catalog, databaseId, session.user()).role(),
           session.services().identity().authenticated(),
           session.database(),
           databaseId,
@@ -170,7 +180,16 @@ public record Job(
 
     /// Returns the tenant to which the job's work is charged.
     public Tenant tenant(CatalogSnapshot catalog) {
-      return Tenants.of(catalog, databaseId, user);
+      return role == 0 ? Tenants.of(catalog, databaseId, user) : new Tenant(databaseId, role);
+    }
+
+    /// Keeps a job from running with the privileges that its user's name has come to mean.
+    ///
+    /// @throws SqlError 42704 if the role has been dropped
+    public void requireRoleIn(CatalogSnapshot catalog) {
+      if (role != 0 && catalog.find(role) == null) {
+        throw new SqlError(SqlState.UNDEFINED_OBJECT, "the job's role \"%s\" has been dropped".formatted(user));
+      }
     }
 
     /// Returns a table's owner with default settings, for a job that no session has asked for.
@@ -178,12 +197,18 @@ public record Job(
     /// @param catalog as the table's database sees it
     /// @param millis the time, in milliseconds since 1970
     public static Submitter ofOwner(TableDescriptor table, CatalogSnapshot catalog, long millis) {
-      return ofRole(catalog.owner(table.id()).name(), catalog.database(), millis);
+      RoleDescriptor owner = catalog.owner(table.id());
+      return withDefaults(owner.name(), owner.id(), catalog.database(), millis);
     }
 
-    /// Like {@link #ofOwner}, for any role.
+    /// Like {@link #ofOwner}, for any role, and a job with a task.
     public static Submitter ofRole(String role, DatabaseDescriptor database, long millis) {
+      return withDefaults(role, 0, database, millis);
+    }
+
+    private static Submitter withDefaults(String user, int role, DatabaseDescriptor database, long millis) {
       return new Submitter(
+          user,
           role,
           true,
           database.name(),

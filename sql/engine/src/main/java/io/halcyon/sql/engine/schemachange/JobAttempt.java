@@ -417,6 +417,7 @@ public final class JobAttempt implements AutoCloseable {
 
   /// Returns the submitter's session context, with names resolved in the given catalog.
   private SessionContext openSession(Supplier<CatalogSnapshot> catalog) {
+    lease.job().asker().requireRoleIn(catalog.get());
     JobSession session = sessions.open(submitter, database, catalog, timeout.cancelled());
     openSessions.add(session);
     return session.context();

@@ -274,15 +274,16 @@ public final class JobControl {
   }
 
   private static boolean isVisibleTo(Job job, PrivilegeChecker user, String name) {
-    JobTask task = job.task();
     if (user.isSuperuser()) {
       return true;
     }
-    if (task == null || task.role() == 0) {
-      return job.asker().user().equals(name);
+    if (job.role() != 0) {
+      RoleDescriptor role = user.role();
+      return role != null && role.id() == job.role();
     }
-    RoleDescriptor role = user.role();
-    return role != null && role.id() == task.role();
+    // Releases before 0.6.0 stored only the name. A table's owner can read what an error quotes.
+    Job.InvolvedTables tables = job.reach();
+    return tables != null && job.asker().user().equals(name) && user.owns(tables.changed());
   }
 
   private static Job required(StorageReads transaction, int id) {

@@ -100,7 +100,7 @@ public record TablespaceMove(
       Jobs jobs, Statement statement, SessionContext session, BooleanSupplier cancelled) {
     PrivilegeChecker user = PrivilegeChecker.of(catalog, session);
     tables.forEach(table -> user.requireOwner(table.id()));
-    Job.Submitter submitter = Job.Submitter.of(session, catalog.database().id());
+    Job.Submitter submitter = Job.Submitter.of(session, catalog, catalog.database().id());
     for (TableDescriptor table : tables) {
       String name = QuotedName.joined(List.of(catalog.schemaName(table.schema()), table.name()));
       String move = "ALTER TABLE IF EXISTS %s %s".formatted(name, action);

@@ -70,7 +70,7 @@ record DatabaseStatements(DdlRunner ddl, JobControl jobs) {
         new DatabaseCopy(
             template.id(), created, after.owner(created.id()).id(), role == null ? 0 : role.id());
     var _ = copy.authorizeIn(transaction.edit().base().whole());
-    var submitter = Job.Submitter.of(context, ddl.database());
+    var submitter = Job.Submitter.of(context, after, ddl.database());
     // The job has transactions of its own.
     current.discard();
     int id =

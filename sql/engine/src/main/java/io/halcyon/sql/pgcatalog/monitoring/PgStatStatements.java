@@ -1,5 +1,6 @@
 package io.halcyon.sql.pgcatalog.monitoring;
 
+import io.halcyon.sql.monitor.StatementKey;
 import io.halcyon.sql.auth.privilege.SessionPrivileges;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.RoleDescriptor;
@@ -67,12 +68,12 @@ public final class PgStatStatements {
     StatisticsReports.fetch(StatisticsSource.Scope.STATEMENTS, 0, session)
         .statements()
         .forEach((key, statement) -> {
-          boolean visible = privileges.maySee(key.user());
+          boolean visible = key.role() == 0 ? privileges.maySee(key.user()) : privileges.maySee(key.role());
           String text = visible ? statement.text() : "<insufficient privilege>";
           var _ =
               rows.next()
                   .zeros()
-                  .set("userid", userId(key.user(), catalog, session))
+                  .set("userid", userId(key, catalog, session))
                   .set("dbid", key.database())
                   .set("toplevel", true)
                   .set("queryid", visible ? key.fingerprint() : null)
@@ -83,8 +84,11 @@ public final class PgStatStatements {
 
   /// Without authentication, a user name that has no role acts as the bootstrap superuser.
   private static @Nullable Object userId(
-      String user, CatalogSnapshot catalog, SessionContext session) {
-    RoleDescriptor role = catalog.role(user);
+      StatementKey key, CatalogSnapshot catalog, SessionContext session) {
+    if (key.role() != 0) {
+      return key.role();
+    }
+    RoleDescriptor role = catalog.role(key.user());
     if (role != null) {
       return role.id();
     }

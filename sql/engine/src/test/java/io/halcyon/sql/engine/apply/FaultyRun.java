@@ -81,7 +81,7 @@ final class FaultyRun {
     sql.run("create subscription s connection '' publication p with (connect = false)");
     SubscriptionDescriptor created = requireNonNull(SubscriptionDescriptor.find(catalog(), "s"));
     id = created.id();
-    Job.Submitter submitter = Job.Submitter.of(sql.session().context(), DATABASE);
+    Job.Submitter submitter = Job.Submitter.of(sql.session().context(), catalog(), DATABASE);
     storage.update(transaction -> {
       for (String name : ScriptedSource.TABLES) {
         int table = TargetTables.require(catalog(), "public", name).id();

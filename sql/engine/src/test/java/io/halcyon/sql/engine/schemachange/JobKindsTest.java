@@ -27,9 +27,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -46,6 +48,8 @@ class JobKindsTest {
   private volatile Consumer<RunningJob<Spec>> work = JobKindsTest::runUntilStopped;
   private volatile boolean cleanupFails;
   private DistributedSqlEngine router = router(null);
+
+  private volatile Supplier<@Nullable String> sharedObstacle = () -> null;
 
   record Spec(int rows) {}
 
@@ -71,7 +75,7 @@ class JobKindsTest {
 
           @Override
           public @Nullable String obstacle(Spec spec) {
-            return obstacle;
+            return obstacle != null ? obstacle : sharedObstacle.get();
           }
 
           @Override
@@ -385,5 +389,73 @@ class JobKindsTest {
     sql().run("drop role ann; create user ann");
     assertThat(as("ann").run("show jobs")).isEmpty();
     assertThat(as("ann").sqlState("cancel job 1")).isEqualTo("42704");
+  }
+
+  @Test
+  void aSchemaChangeBelongsToItsRoleAndNotToTheName() {
+    sql().run("create user ann; create table t (a text); alter table t owner to ann");
+    sql().run("insert into t select 'secret' from generate_series(1, 6000)");
+    assertThat(as("ann").sqlState("alter table t alter a type int using a::int"))
+        .isEqualTo("22P02");
+
+    assertThat(as("ann").run("select error_code from halcyon_jobs")).containsExactly("22P02");
+
+    sql().run("drop table t; drop role ann; create user ann");
+
+    assertThat(as("ann").run("show jobs")).isEmpty();
+  }
+
+  @Test
+  void theStatisticsOfStatementsBelongToTheirRoleToo() {
+    sql().run("create user ann");
+    as("ann").run("select 1 as secret");
+    String count = "select count(*) from pg_stat_statements where query like '%secret%'";
+    assertThat(as("ann").run(count)).containsExactly("1");
+
+    sql().run("drop role ann; create user ann");
+
+    assertThat(as("ann").run(count)).containsExactly("0");
+    assertThat(sql().run(count)).containsExactly("1");
+  }
+
+  @Test
+  void aRunningJobReportsAnObstacleUntilItIsGone() {
+    var _ = submit(Lifetime.CONTINUOUS);
+    awaitRuns(1);
+
+    sharedObstacle = () -> "no such directory";
+    awaitWhileSearching("running,no such directory,58030");
+    assertThat(runs).hasValue(1);
+
+    sharedObstacle = () -> null;
+    awaitWhileSearching("running,none,none");
+    awaitRuns(2);
+  }
+
+  @Test
+  void aDestinationThatHangsIsReportedUntilItResponds() {
+    var _ = submit(Lifetime.CONTINUOUS);
+    awaitRuns(1);
+
+    var response = new CompletableFuture<@Nullable String>();
+    sharedObstacle = response::join;
+    awaitWhileSearching("running,the job's destination does not respond,58030");
+
+    response.complete(null);
+    awaitWhileSearching("running,none,none");
+    assertThat(runs).hasValue(1);
+  }
+
+  private void awaitWhileSearching(String expected) {
+    Eventually.isEqualTo(
+        "the job",
+        () -> {
+          router.jobControl().runners().searched();
+          router.jobs().adoptOrphans();
+          return sql()
+              .run(
+                  "select status, coalesce(error, 'none'), coalesce(error_code, 'none') from halcyon_jobs");
+        },
+        List.of(expected));
   }
 }
