@@ -1,16 +1,16 @@
 package io.halcyon.router;
 
-import io.halcyon.router.backup.SettingBackups;
-import io.halcyon.sql.settings.SystemSettings;
-import io.halcyon.sql.engine.schemachange.JobControl;
 import io.halcyon.proto.v1.RouterStatus;
 import io.halcyon.router.backup.BackupJobs;
 import io.halcyon.router.backup.BackupServices;
 import io.halcyon.router.backup.Exporter;
 import io.halcyon.router.backup.Loader;
+import io.halcyon.router.backup.SettingBackups;
 import io.halcyon.router.backup.TableRestores;
 import io.halcyon.router.rpc.ClusterLink;
 import io.halcyon.rpc.version.Build;
+import io.halcyon.sql.engine.schemachange.JobControl;
+import io.halcyon.sql.settings.SystemSettings;
 import java.util.List;
 
 /// A router's part of backup and restore: the services for commands, and the jobs.
@@ -20,7 +20,8 @@ record BackupComponent(Exporter exporter, Loader loader, TableRestores tables, B
       RouterContext context,
       DispatchComponent dispatch,
       ClusterComponent cluster,
-      EngineComponent sql, SystemSettings systemSettings) {
+      EngineComponent sql,
+      SystemSettings systemSettings) {
     RouterIdentity identity = context.identity();
     var exporter =
         new Exporter(dispatch.dispatcher(), dispatch.transactions().protectedTimestamps());
@@ -28,7 +29,8 @@ record BackupComponent(Exporter exporter, Loader loader, TableRestores tables, B
     var settings = new SettingBackups(context.view(), sql.storage(), control, systemSettings);
     control.runners().onSearch(settings::saveIfChanged);
     var tables =
-        new TableRestores(sql.storage(), sql.engine(), cluster.operators(), context.view(), settings);
+        new TableRestores(
+            sql.storage(), sql.engine(), cluster.operators(), context.view(), settings);
     var jobs =
         new BackupJobs(
             new BackupServices(

@@ -1,9 +1,7 @@
 package io.halcyon.node.identity;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import io.halcyon.core.file.PrivateFiles;
 import io.halcyon.core.file.DurableFiles;
+import io.halcyon.core.file.PrivateFiles;
 import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.NodeId;
@@ -30,6 +28,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A node's data directory: its lock, its identity, the last known cluster state (to find its peers
 /// after a restart), and the locations of logs and stores.
@@ -71,7 +71,9 @@ public final class NodeDirectory implements AutoCloseable {
     try {
       directory.requireReadable();
       if (!PrivateFiles.closeToOthers(root)) {
-        log.atWarn().addKeyValue("directory", root).log("other users can read the data directory; choose one that the node's user owns");
+        log.atWarn()
+            .addKeyValue("directory", root)
+            .log("other users can read the data directory; choose one that the node's user owns");
       }
       StoreDirectory.deleteTree(directory.outgoing());
     } catch (IOException e) {

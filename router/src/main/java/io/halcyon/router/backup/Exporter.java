@@ -1,12 +1,8 @@
 package io.halcyon.router.backup;
 
-import io.halcyon.sql.catalog.store.SavedCatalog;
-import io.halcyon.sql.catalog.store.DatabaseRows;
-import io.halcyon.core.backup.RecordWriter;
-import io.halcyon.core.backup.RecordReader;
-import java.util.Set;
-import java.util.List;
 import com.google.protobuf.ByteString;
+import io.halcyon.core.backup.RecordReader;
+import io.halcyon.core.backup.RecordWriter;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
@@ -26,7 +22,11 @@ import io.halcyon.router.dispatch.BlockingShardClient;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.history.ProtectedTimestamps;
 import io.halcyon.router.shardmap.ShardMap;
+import io.halcyon.sql.catalog.store.DatabaseRows;
+import io.halcyon.sql.catalog.store.SavedCatalog;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 
 /// Reads the pages of a backup from shards, all at one timestamp.
 ///

@@ -52,8 +52,7 @@ final class RouterCluster implements Loads, BackupRegistry {
 
   @Override
   public BeginExportResponse begin(BeginExportRequest request) {
-    return retried(() ->
-        services.tables().beginExport(services.exporter(), request));
+    return retried(() -> services.tables().beginExport(services.exporter(), request));
   }
 
   @Override

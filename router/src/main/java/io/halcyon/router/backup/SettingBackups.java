@@ -3,6 +3,8 @@ package io.halcyon.router.backup;
 import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.version.Finalization;
+import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.sql.catalog.store.SavedSettings;
 import io.halcyon.sql.engine.job.JobErrors;
 import io.halcyon.sql.engine.schemachange.JobControl;
@@ -10,11 +12,10 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.settings.SystemSettings;
 import io.halcyon.sql.storage.Storage;
 import java.util.Map;
-import io.halcyon.router.shardmap.ClusterView;
-import io.halcyon.core.version.Finalization;
 
 /// Copies the settings of `ALTER SYSTEM` to where backups find them, and applies those of a backup.
-/// Every router stores each change that it sees, so the copy ends at the newest. Thread-safe; blocks.
+/// Every router stores each change that it sees, so the copy ends at the newest. Thread-safe;
+/// blocks.
 public final class SettingBackups {
   private final ClusterView view;
   private final Storage storage;

@@ -1,14 +1,13 @@
 package io.halcyon.router.backup;
 
-import io.halcyon.proto.v1.BeginExportRequest;
-import java.util.Set;
-import io.halcyon.core.version.Finalization;
 import io.halcyon.core.backup.MalformedRecordsException;
 import io.halcyon.core.backup.RecordReader;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.proto.internal.v1.HistoryChange;
+import io.halcyon.proto.v1.BeginExportRequest;
 import io.halcyon.proto.v1.BeginExportResponse;
 import io.halcyon.proto.v1.BeginTablesRequest;
 import io.halcyon.proto.v1.BeginTablesResponse;
@@ -37,6 +36,7 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.zip.GZIPInputStream;
@@ -54,7 +54,11 @@ public final class TableRestores {
   private final SettingBackups settings;
 
   public TableRestores(
-      Storage storage, DistributedSqlEngine engine, ClusterAdmin admin, ClusterView view, SettingBackups settings) {
+      Storage storage,
+      DistributedSqlEngine engine,
+      ClusterAdmin admin,
+      ClusterView view,
+      SettingBackups settings) {
     this.settings = settings;
     this.admin = admin;
     this.view = view;
@@ -137,7 +141,7 @@ public final class TableRestores {
               ExportedDatabase.newBuilder()
                   .setName(database.name())
                   .addAllStorageIds(database.storageIds())
-.addAllObjectIds(limited ? database.objectIds() : Set.of()))
+                  .addAllObjectIds(limited ? database.objectIds() : Set.of()))
           .build();
     });
   }

@@ -188,7 +188,11 @@ public final class Destinations implements AutoCloseable {
     Store store =
         switch (destination) {
           case Destination.Directory directory ->
-              stores.computeIfAbsent(at.name(), _ -> Stores.requiring(new SharedDirectory(directory.root()).markerFile())).at(within(directory, at.name(), at.path()).toString());
+              stores
+                  .computeIfAbsent(
+                      at.name(),
+                      _ -> Stores.requiring(new SharedDirectory(directory.root()).markerFile()))
+                  .at(within(directory, at.name(), at.path()).toString());
           case Destination.Bucket bucket ->
               stores
                   .computeIfAbsent(at.name(), _ -> new Stores(bucket.access()))

@@ -13,8 +13,8 @@ public record JobStatus(List<Job> jobs, List<Schedule> schedules) {
   private static final Duration FAILURE_URGENT = Duration.ofHours(26);
 
   /// The newest job of each kind at each location, if it has failed or has not ended. A backup that
-  /// is still running, or was canceled, does not yet make up for the failure of the one before.
-  /// A restore counts only while it is retrying.
+  /// is still running, or was canceled, does not yet make up for the failure of the one before. A
+  /// restore counts only while it is retrying.
   private static final String JOBS =
       """
       SELECT * FROM (

@@ -22,7 +22,8 @@ final class StatisticsCodec {
         .forEach((key, statement) ->
             answer.addStatements(
                 StatisticsAnswer.OfStatement.newBuilder()
-                    .setUser(key.user()).setRole(key.role())
+                    .setUser(key.user())
+                    .setRole(key.role())
                     .setDatabase(key.database())
                     .setFingerprint(key.fingerprint())
                     .setText(statement.text())
@@ -69,7 +70,8 @@ final class StatisticsCodec {
     answer.getMissingList().forEach(report::lacks);
     for (StatisticsAnswer.OfStatement each : answer.getStatementsList()) {
       report.add(
-          new StatementKey(each.getUser(), each.getRole(), each.getDatabase(), each.getFingerprint()),
+          new StatementKey(
+              each.getUser(), each.getRole(), each.getDatabase(), each.getFingerprint()),
           each.getText(),
           each.getValuesList());
     }

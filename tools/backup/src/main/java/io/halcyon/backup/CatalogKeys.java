@@ -3,8 +3,8 @@ package io.halcyon.backup;
 import io.halcyon.core.backup.RecordReader;
 import io.halcyon.core.key.StoredKey;
 
-/// The SQL catalog keys that a restore needs: the settings of `ALTER SYSTEM`, the catalog objects and the next ID. See
-/// `io.halcyon.sql.catalog.store.CatalogIndex`. Stateless.
+/// The SQL catalog keys that a restore needs: the settings of `ALTER SYSTEM`, the catalog objects
+/// and the next ID. See `io.halcyon.sql.catalog.store.CatalogIndex`. Stateless.
 public final class CatalogKeys {
   private static final KeyRange SETTINGS = indexes(0, 1);
   public static final KeyRange OBJECTS = indexes(1, 2);

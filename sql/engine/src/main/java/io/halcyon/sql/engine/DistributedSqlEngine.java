@@ -351,7 +351,7 @@ public final class DistributedSqlEngine implements SqlEngine {
     return catalogs.current();
   }
 
-  /// Returns the newest catalog that this process has read, without blocking.
+  @Override
   public CatalogSnapshot cachedCatalog() {
     return catalogs.cached();
   }

@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.sql.auth.login.SessionStartup;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.monitor.LocalStatistics;
 import io.halcyon.sql.statement.EngineSession;
 
@@ -15,6 +16,9 @@ public interface SqlEngine {
 
   /// @param database the id of the session's database
   EngineSession open(int database);
+
+  /// Returns the newest catalog that this process has read, without blocking.
+  CatalogSnapshot cachedCatalog();
 
   /// Returns the cumulative statistics of this process.
   LocalStatistics counters();

@@ -1,15 +1,15 @@
 package io.halcyon.sql.restore;
 
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.sql.catalog.TablespaceDescriptor;
-import java.util.TreeSet;
-import java.util.Set;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.lexer.QuotedName;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /// What a backup must export so that one database can be restored.
 ///

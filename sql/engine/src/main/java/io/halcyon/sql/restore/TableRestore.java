@@ -79,7 +79,8 @@ public final class TableRestore {
           "indexes with an expression or a predicate are rebuilt in the background, and halcyon doctor lists them until then; a unique one takes no new keys meanwhile");
     }
     if (!settings().isEmpty()) {
-      notes.add("these settings of ALTER SYSTEM are restored: " + String.join(", ", settings().keySet()));
+      notes.add(
+          "these settings of ALTER SYSTEM are restored: " + String.join(", ", settings().keySet()));
     }
     if (scope.tables().isEmpty()) {
       notes.addAll(ReplicationNotes.ofDatabases(objects));

@@ -1,11 +1,10 @@
 package io.halcyon.sql.session;
 
-import io.halcyon.sql.catalog.Tenants;
-import io.halcyon.sql.catalog.CatalogSnapshot;
-import java.util.function.Supplier;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Tenants;
 import io.halcyon.sql.context.ClientConnection;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.monitor.Counter;
@@ -18,6 +17,7 @@ import io.halcyon.sql.monitor.TenantUsage;
 import io.halcyon.sql.monitor.TenantUsage.Stopwatch;
 import io.halcyon.sql.settings.Settings;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Counts a session's top-level statements, transactions and time, and tells its connection which
@@ -36,7 +36,11 @@ public final class SessionStatistics {
   private boolean failureCounted;
 
   private record Target(
-      LocalStatistics router, Supplier<CatalogSnapshot> catalog, Counters database, TenantUsage usage, Stopwatch stopwatch) {}
+      LocalStatistics router,
+      Supplier<CatalogSnapshot> catalog,
+      Counters database,
+      TenantUsage usage,
+      Stopwatch stopwatch) {}
 
   private enum Stage {
     PAUSED,
@@ -59,7 +63,9 @@ public final class SessionStatistics {
     DatabaseCounters database = router.database(identity.databaseId());
     if (database != null) {
       Stopwatch stopwatch = router.usage().openSession(identity.tenant());
-      target = new Target(router, catalog, database.own(), router.usage().of(identity.tenant()), stopwatch);
+      target =
+          new Target(
+              router, catalog, database.own(), router.usage().of(identity.tenant()), stopwatch);
       accountedNanos = router.clock().monotonicNanos();
       count(Counter.SESSIONS);
     }

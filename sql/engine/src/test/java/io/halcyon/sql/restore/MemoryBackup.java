@@ -1,10 +1,13 @@
 package io.halcyon.sql.restore;
 
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.sql.catalog.store.CatalogStore;
+import io.halcyon.sql.catalog.store.DatabaseRows;
 import io.halcyon.sql.catalog.store.SavedCatalog;
 import io.halcyon.sql.catalog.store.SavedRows;
 import io.halcyon.sql.engine.InMemoryStorage;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -23,6 +26,26 @@ final class MemoryBackup {
         source.committed().entrySet().stream()
             .map(row -> new SavedCatalog.Row(row.getKey(), row.getValue()))
             .toList();
+  }
+
+  private MemoryBackup(List<SavedCatalog.Row> rows) {
+    this.rows = rows;
+    this.catalogBytesMax = Long.MAX_VALUE;
+  }
+
+  /// Returns a backup with the catalog of one database.
+  static MemoryBackup ofDatabase(InMemoryStorage source, String name) {
+    var own =
+        new DatabaseRows(
+            DatabaseStorage.of(source.readSnapshot(CatalogStore::load), name).objectIds());
+    List<SavedCatalog.Row> rows = new ArrayList<>();
+    for (SavedCatalog.Row row : new MemoryBackup(source).rows) {
+      byte[] value = SavedCatalog.contains(row.key()) ? own.saved(row) : row.value();
+      if (value != null) {
+        rows.add(new SavedCatalog.Row(row.key(), value));
+      }
+    }
+    return new MemoryBackup(rows);
   }
 
   /// @return the notes for the user

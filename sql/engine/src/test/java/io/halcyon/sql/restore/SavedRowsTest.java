@@ -7,6 +7,8 @@ import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.InMemoryStorage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A part of a backup can be restored although its whole catalog would not fit in memory.
 class SavedRowsTest {
@@ -40,6 +42,37 @@ class SavedRowsTest {
         .containsExactly("1");
     assertThat(new EngineRunner(source.storage).in("small").as("ann").run("table u"))
         .containsExactly("1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"halcyon", "shop"})
+  void theCatalogOfOneDatabaseKeepsItsOwnersAndPrivileges(String database) {
+    source.run("create user ann");
+    source.run("create user bob");
+    source.run("create database shop");
+    var original = new EngineRunner(source.storage).in(database);
+    original.run("create schema s");
+    original.run("create table s.t (a int, b int)");
+    original.run("alter table s.t owner to ann");
+    original.run("grant select (a) on s.t to bob");
+    original.run("grant create on schema public to bob");
+    original.run("alter default privileges grant insert on tables to bob");
+    original.run("alter default privileges in schema s grant delete on tables to bob");
+
+    MemoryBackup.ofDatabase(source.storage, database)
+        .restore(new RestoreScope(List.of(), database, "copy"), source.storage);
+
+    var copy = new EngineRunner(source.storage).in("copy");
+    copy.run("create table s.later ()");
+    assertThat(
+            copy.run(
+                """
+                select relowner::regrole, has_column_privilege('bob', oid, 'a', 'select'),
+                  has_column_privilege('bob', oid, 'b', 'select'), has_schema_privilege('bob', 'public', 'create'),
+                  has_table_privilege('bob', 's.later', 'insert'), has_table_privilege('bob', 's.later', 'delete')
+                from pg_class where relname = 't'
+                """))
+        .containsExactly("ann,t,f,t,t,t");
   }
 
   @Test

@@ -187,7 +187,6 @@ class BackupJobsIT {
         "CREATE DATABASE hidden_database",
         "CREATE USER rival PASSWORD 'p'",
         "ALTER ROLE rival SET app.token = 'hidden setting'",
-        "COMMENT ON ROLE rival IS 'hidden comment'",
         "ALTER DATABASE halcyon SET app.token = 'hidden in the first'");
     cluster.sqlIn("acme", "CREATE TABLE own AS SELECT 1 AS n", "ALTER TABLE own OWNER TO rival");
     cluster.sqlIn(

@@ -236,12 +236,14 @@ public final class BackupRun {
       throw new BackupException("a router is too old for --database; upgrade all routers");
     }
     return new Manifest.Database(
-        now.getDatabase().getName(), now.getDatabase().getStorageIdsList(), now.getDatabase().getObjectIdsCount() > 0);
+        now.getDatabase().getName(),
+        now.getDatabase().getStorageIdsList(),
+        now.getDatabase().getObjectIdsCount() > 0);
   }
 
   /// A storage id that the base lacks is exported in full: it may have been filled before the base,
-  /// and published after it. So is the database's own catalog, because another database may have had
-  /// its name in the base.
+  /// and published after it. So is the database's own catalog, because another database may have
+  /// had its name in the base.
   private static List<ExportTask.Range> ranges(
       Manifest.Database database, @Nullable Manifest base) {
     long since = base == null ? 0 : base.timestamp();

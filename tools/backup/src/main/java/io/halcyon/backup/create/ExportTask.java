@@ -26,11 +26,18 @@ import java.util.List;
 /// @param location that of the backup
 /// @param claim the id of its {@link BackupClaim}
 /// @param ranges disjoint and ascending
-/// @param objects the ids to which the catalog, which is then the first range, is limited; empty for all
+/// @param objects the ids to which the catalog, which is then the first range, is limited; empty
+///   for all
 /// @param fileBytes a file ends with the page in which its records reach this size
 @JsonTypeName("export")
 public record ExportTask(
-    String location, long claim, long at, List<Range> ranges, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Integer> objects, LeasedKeys leased, long fileBytes)
+    String location,
+    long claim,
+    long at,
+    List<Range> ranges,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Integer> objects,
+    LeasedKeys leased,
+    long fileBytes)
     implements Task<Exports> {
   /// @param since 0 for all keys; else only those that were written or deleted after it
   public record Range(KeyRange keys, long since) {}

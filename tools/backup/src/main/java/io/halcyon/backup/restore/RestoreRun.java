@@ -1,7 +1,5 @@
 package io.halcyon.backup.restore;
 
-import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.failure.Failure;
 import io.halcyon.backup.BackupException;
 import io.halcyon.backup.CatalogKeys;
 import io.halcyon.backup.KeyRange;
@@ -13,6 +11,8 @@ import io.halcyon.backup.parts.Execution;
 import io.halcyon.backup.parts.TokenExports;
 import io.halcyon.backup.rpc.Loads;
 import io.halcyon.backup.series.ReadMarker;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.proto.v1.BeginExportRequest;
 import java.io.IOException;
@@ -126,7 +126,8 @@ public final class RestoreRun {
       throws IOException, InterruptedException {
     Manifest newest = point.chain().newest();
     try {
-      return new Tables(execution, point.catalog(), selection, selection.isAll() ? newest.clusterId() : "");
+      return new Tables(
+          execution, point.catalog(), selection, selection.isAll() ? newest.clusterId() : "");
     } catch (HalcyonException e) {
       Manifest.Database held = newest.database();
       if (held == null
@@ -134,7 +135,8 @@ public final class RestoreRun {
           || selection.tables().stream().allMatch(name -> name.startsWith(held.name() + "."))) {
         throw e;
       }
-      throw new BackupException(e.getMessage() + "; the backup has only the database " + held.name(), e);
+      throw new BackupException(
+          e.getMessage() + "; the backup has only the database " + held.name(), e);
     }
   }
 

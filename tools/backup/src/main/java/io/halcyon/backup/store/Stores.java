@@ -1,10 +1,10 @@
 package io.halcyon.backup.store;
 
-import io.halcyon.core.file.StrictFiles;
-import java.nio.file.NoSuchFileException;
-import java.io.IOException;
 import io.halcyon.backup.BackupException;
+import io.halcyon.core.file.StrictFiles;
+import java.io.IOException;
 import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -45,7 +45,8 @@ public final class Stores implements AutoCloseable {
     this(BucketAccess.STANDARD, timeout, attemptTimeout, null);
   }
 
-  private Stores(BucketAccess access, Duration timeout, Duration attemptTimeout, @Nullable Path marker) {
+  private Stores(
+      BucketAccess access, Duration timeout, Duration attemptTimeout, @Nullable Path marker) {
     this.marker = marker;
     this.access = access;
     this.attemptTimeout = attemptTimeout;
@@ -54,7 +55,8 @@ public final class Stores implements AutoCloseable {
 
   /// Returns stores on a mounted directory, which write nothing while a file of it is missing.
   public static Stores requiring(Path marker) {
-    return new Stores(BucketAccess.STANDARD, TIMEOUT_DEFAULT, attemptTimeout(TIMEOUT_DEFAULT), marker);
+    return new Stores(
+        BucketAccess.STANDARD, TIMEOUT_DEFAULT, attemptTimeout(TIMEOUT_DEFAULT), marker);
   }
 
   private static Duration attemptTimeout(Duration timeout) {
@@ -64,7 +66,8 @@ public final class Stores implements AutoCloseable {
   /// Keeps a writer from filling the disk beneath a lost mount.
   void requireMounted() throws IOException {
     if (marker != null && !StrictFiles.exists(marker)) {
-      throw new NoSuchFileException(marker.toString(), null, "the directory is not mounted, or has been moved");
+      throw new NoSuchFileException(
+          marker.toString(), null, "the directory is not mounted, or has been moved");
     }
   }
 

@@ -137,6 +137,8 @@ final class VerifyBackupCommand implements Callable<Integer> {
         point,
         reference,
         record ->
-            CatalogKeys.contain(record) ? sameCatalog : !record.isSql() || live.contains(record.key()));
+            CatalogKeys.contain(record)
+                ? sameCatalog
+                : !record.isSql() || live.contains(record.key()));
   }
 }

@@ -1,10 +1,10 @@
 package io.halcyon.cli.cluster;
 
-import io.halcyon.core.file.PrivateFiles;
 import io.halcyon.certificates.LocalCertificates;
 import io.halcyon.chaos.cluster.LinkFaults;
 import io.halcyon.chaos.launcher.Processes;
 import io.halcyon.cli.output.Terminal;
+import io.halcyon.core.file.PrivateFiles;
 import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.router.sql.DefaultIsolation;

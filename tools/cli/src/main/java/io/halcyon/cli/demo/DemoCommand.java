@@ -1,6 +1,5 @@
 package io.halcyon.cli.demo;
 
-import io.halcyon.core.file.PrivateFiles;
 import io.halcyon.cli.connection.TlsExports;
 import io.halcyon.cli.dataset.DataSet;
 import io.halcyon.cli.output.Logs;
@@ -13,6 +12,7 @@ import io.halcyon.cli.transfer.Pair;
 import io.halcyon.cli.transfer.PairSource;
 import io.halcyon.cli.transfer.PairSources;
 import io.halcyon.client.HalcyonClient;
+import io.halcyon.core.file.PrivateFiles;
 import io.halcyon.router.sql.DefaultIsolation;
 import io.halcyon.testkit.ClusterBuilder;
 import io.halcyon.testkit.ClusterPorts;

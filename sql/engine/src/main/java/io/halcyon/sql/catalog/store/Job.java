@@ -1,12 +1,12 @@
 package io.halcyon.sql.catalog.store;
 
-import io.halcyon.sql.catalog.RoleDescriptor;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.tenant.Tenant;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableMove;
@@ -188,7 +188,8 @@ public record Job(
     /// @throws SqlError 42704 if the role has been dropped
     public void requireRoleIn(CatalogSnapshot catalog) {
       if (role != 0 && catalog.find(role) == null) {
-        throw new SqlError(SqlState.UNDEFINED_OBJECT, "the job's role \"%s\" has been dropped".formatted(user));
+        throw new SqlError(
+            SqlState.UNDEFINED_OBJECT, "the job's role \"%s\" has been dropped".formatted(user));
       }
     }
 
@@ -206,7 +207,8 @@ public record Job(
       return withDefaults(role, 0, database, millis);
     }
 
-    private static Submitter withDefaults(String user, int role, DatabaseDescriptor database, long millis) {
+    private static Submitter withDefaults(
+        String user, int role, DatabaseDescriptor database, long millis) {
       return new Submitter(
           user,
           role,

@@ -27,7 +27,8 @@ public record JobRun(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable JobProgress progress) {
 
   /// The initial state of a new job.
-  public static final JobRun FIRST = new JobRun(0, List.of(), null, 0, null, false, List.of(), null);
+  public static final JobRun FIRST =
+      new JobRun(0, List.of(), null, 0, null, false, List.of(), null);
 
   /// A point from which a job can resume. At `draftsAt`, its shadow storage held exactly the
   /// entries for the rows before `next`, as those rows were at `rowsAt`.
@@ -69,7 +70,8 @@ public record JobRun(
   }
 
   public JobRun leasedUntil(long timestamp) {
-    return new JobRun(timestamp, positions, checkpoint, setbacks, trouble, blocked, drawn, progress);
+    return new JobRun(
+        timestamp, positions, checkpoint, setbacks, trouble, blocked, drawn, progress);
   }
 
   public JobRun withCheckpoint(Checkpoint now, List<Integer> taken, List<DrawnValue> values) {
@@ -79,7 +81,8 @@ public record JobRun(
   }
 
   public JobRun afterTakeover() {
-    return new JobRun(until, positions, checkpoint, setbacks + 1, trouble, blocked, drawn, progress);
+    return new JobRun(
+        until, positions, checkpoint, setbacks + 1, trouble, blocked, drawn, progress);
   }
 
   public JobRun withoutSetbacks() {
@@ -100,7 +103,9 @@ public record JobRun(
   }
 
   public JobRun unblocked() {
-    return blocked ? new JobRun(until, positions, checkpoint, setbacks, null, false, drawn, progress) : this;
+    return blocked
+        ? new JobRun(until, positions, checkpoint, setbacks, null, false, drawn, progress)
+        : this;
   }
 
   public JobProgress progressOrNone() {

@@ -21,8 +21,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/// The catalog in a backup: its objects, its next object id and the settings of `ALTER SYSTEM`. The other rows of the catalog's
-/// table belong to the source cluster and are ignored. Immutable.
+/// The catalog in a backup: its objects, its next object id and the settings of `ALTER SYSTEM`. The
+/// other rows of the catalog's table belong to the source cluster and are ignored. Immutable.
 public final class SavedCatalog {
   /// A row of the catalog's table.
   public record Row(byte[] key, byte[] value) {
@@ -46,7 +46,8 @@ public final class SavedCatalog {
   private final Map<Integer, Integer> versions;
 
   /// @param stored as decoded, so their user-defined types may be unresolved
-  private SavedCatalog(List<Descriptor> stored, int nextId, Map<Integer, Integer> versions, SavedSettings settings) {
+  private SavedCatalog(
+      List<Descriptor> stored, int nextId, Map<Integer, Integer> versions, SavedSettings settings) {
     this.settings = settings;
     this.versions = versions;
     this.snapshot = new CatalogSnapshot(0, stored);
@@ -101,7 +102,8 @@ public final class SavedCatalog {
                     ? tablespace.with(PlacementOptions.NONE)
                     : each),
         nextId,
-        versions, SavedSettings.NONE);
+        versions,
+        SavedSettings.NONE);
   }
 
   /// Returns a copy in which the indexes that an earlier release has computed are invalid. The
@@ -122,7 +124,8 @@ public final class SavedCatalog {
                     ? InvalidIndexes.invalidated(table)
                     : each),
         nextId,
-        versions, settings);
+        versions,
+        settings);
   }
 
   /// Release 0.4.0 or an earlier one may have written the entries of a table with a lower mark.

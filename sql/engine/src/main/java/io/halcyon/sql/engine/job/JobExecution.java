@@ -48,7 +48,9 @@ final class JobExecution<S> {
     this.closing = closing;
     S specification = kind.specificationOf(lease.job());
     this.obstacles = new ObstacleWatch(lease, () -> runner.obstacle(specification));
-    this.working = new RunningJob<>(lease, specification, () -> closing.getAsBoolean() || obstacles.hasFound(), false);
+    this.working =
+        new RunningJob<>(
+            lease, specification, () -> closing.getAsBoolean() || obstacles.hasFound(), false);
     this.cleaning = new RunningJob<>(lease, specification, closing, true);
   }
 

@@ -20,7 +20,8 @@ public interface JobRunner<S> {
   void run(RunningJob<S> job);
 
   /// Returns why this process must leave a job to others; null if it may run it. The text is shown
-  /// as the job's error. It is also asked every few seconds while the job runs, and then stops the runner. A cleanup runs regardless.
+  /// as the job's error. It is also asked every few seconds while the job runs, and then stops the
+  /// runner. A cleanup runs regardless.
   default @Nullable String obstacle(S specification) {
     return null;
   }

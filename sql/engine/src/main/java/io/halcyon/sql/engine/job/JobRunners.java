@@ -51,16 +51,18 @@ public final class JobRunners implements AutoCloseable {
 
   /// Lets this process run the jobs of a kind.
   public <S> void register(JobKind<S> kind, JobRunner<S> runner) {
-    byKind.put(kind.name(), lease -> {
-      var execution = new JobExecution<>(kind, runner, lease, this::isClosed);
-      Runnable watch = execution::watch;
-      searchListeners.add(watch);
-      try {
-        execution.run();
-      } finally {
-        searchListeners.remove(watch);
-      }
-    });
+    byKind.put(
+        kind.name(),
+        lease -> {
+          var execution = new JobExecution<>(kind, runner, lease, this::isClosed);
+          Runnable watch = execution::watch;
+          searchListeners.add(watch);
+          try {
+            execution.run();
+          } finally {
+            searchListeners.remove(watch);
+          }
+        });
   }
 
   /// Lets a statement start jobs.

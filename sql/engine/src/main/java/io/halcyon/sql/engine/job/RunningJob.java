@@ -61,7 +61,8 @@ public final class RunningJob<S> {
     return lease.until();
   }
 
-  /// Returns whether the lease is lost, the router is shutting down or has an obstacle, or the job is canceled.
+  /// Returns whether the lease is lost, the router is shutting down or has an obstacle, or the job
+  /// is canceled.
   public boolean mustStop() {
     return lease.isLost() || closing.getAsBoolean() || (!cleaningUp && job().stopping() != null);
   }

@@ -94,7 +94,8 @@ record DdlRunner(
         && runner.mayBeJob(backfill, session, context)) {
       // The job has transactions of its own.
       current.discard();
-      jobs.run(statement, backfill, Job.Submitter.of(context, before, database), session, cancelled);
+      jobs.run(
+          statement, backfill, Job.Submitter.of(context, before, database), session, cancelled);
     } else {
       new SubscriptionSetup(sources, jobs, transaction, context, cancelled)
           .complete(statement, before);

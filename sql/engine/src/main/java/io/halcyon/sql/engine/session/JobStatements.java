@@ -96,7 +96,8 @@ record JobStatements(JobControl jobs, CurrentTransaction current) {
             start.prefixes(),
             options,
             Printer.print(start),
-            Job.Submitter.of(context, transaction.snapshot(), transaction.snapshot().database().id()),
+            Job.Submitter.of(
+                context, transaction.snapshot(), transaction.snapshot().database().id()),
             role == null ? 0 : role.id(),
             user.isSuperuser());
     if (current.isFenced() && transaction.readTimestamp() > current.commitDeadline()) {

@@ -91,7 +91,9 @@ public record SubscriptionSetup(
     }
     if (subscription.enabled()) {
       SubscriptionStore.ensureJob(
-          transaction.storage(), subscription, Job.Submitter.of(session, transaction.snapshot(), subscription.database()));
+          transaction.storage(),
+          subscription,
+          Job.Submitter.of(session, transaction.snapshot(), subscription.database()));
       transaction.onEnd(jobs::adoptOrphansSoon);
     }
   }

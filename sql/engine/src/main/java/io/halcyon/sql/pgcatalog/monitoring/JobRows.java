@@ -119,7 +119,8 @@ final class JobRows {
                       ? progress.fraction()
                       : fraction(run))
               .set("error", trouble(job, run))
-.set("error_code", run.blocked() && job.stopping() == null ? SqlState.IO_ERROR : null);
+              .set(
+                  "error_code", run.blocked() && job.stopping() == null ? SqlState.IO_ERROR : null);
     }
   }
 

@@ -1,12 +1,12 @@
 package io.halcyon.sql.pgcatalog.monitoring;
 
-import io.halcyon.sql.monitor.StatementKey;
 import io.halcyon.sql.auth.privilege.SessionPrivileges;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.monitor.Counters;
+import io.halcyon.sql.monitor.StatementKey;
 import io.halcyon.sql.monitor.StatisticsReport;
 import io.halcyon.sql.monitor.StatisticsSource;
 import io.halcyon.sql.pgcatalog.SystemOids;
@@ -68,7 +68,8 @@ public final class PgStatStatements {
     StatisticsReports.fetch(StatisticsSource.Scope.STATEMENTS, 0, session)
         .statements()
         .forEach((key, statement) -> {
-          boolean visible = key.role() == 0 ? privileges.maySee(key.user()) : privileges.maySee(key.role());
+          boolean visible =
+              key.role() == 0 ? privileges.maySee(key.user()) : privileges.maySee(key.role());
           String text = visible ? statement.text() : "<insufficient privilege>";
           var _ =
               rows.next()

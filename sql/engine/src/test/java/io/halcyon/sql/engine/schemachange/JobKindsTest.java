@@ -420,14 +420,17 @@ class JobKindsTest {
 
   @Test
   void aRunningJobReportsAnObstacleUntilItIsGone() {
-    var _ = submit(Lifetime.CONTINUOUS);
+    int id = submit(Lifetime.CONTINUOUS);
     awaitRuns(1);
 
     sharedObstacle = () -> "no such directory";
     awaitWhileSearching("running,no such directory,58030");
     assertThat(runs).hasValue(1);
 
+    Eventually.holds(
+        "the owner to leave", () -> router.jobControl().runners().threadOf(id) == null);
     sharedObstacle = () -> null;
+    storage.passTime(HlcTimestamp.packMillis(60_000));
     awaitWhileSearching("running,none,none");
     awaitRuns(2);
   }
