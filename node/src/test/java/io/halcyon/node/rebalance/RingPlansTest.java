@@ -157,10 +157,11 @@ class RingPlansTest {
   }
 
   @Test
-  void beforeFinalizationAnUndoIsRecognizedWithoutTheNewField() {
-    ClusterState undone = planned(planned(state(), ADD), undo(0));
+  void anUndoThatAnEarlierReleaseStoredIsRecognized() {
+    ClusterState.Builder stored = planned(planned(state(), ADD), undo(0)).toBuilder();
+    stored.getRingChangeBuilder().clearUndoing();
+    ClusterState undone = stored.build();
 
-    assertThat(undone.getRingChange().getUndoing()).isFalse();
     assertThat(planned(undone, undo(0))).isEqualTo(undone);
   }
 
