@@ -76,7 +76,9 @@ class FullStopUpgradeIT {
       checkRestore(cluster);
       assertThat(ReplicaCheck.of(cluster, PATIENCE).summary()).startsWith("equal");
       assertThat(cluster.unexpectedExits()).isEmpty();
-      assertThat(ServerLogs.errors(cluster.logs(), List.of())).isEmpty();
+      // The router has met the node that was started with the old release.
+      assertThat(ServerLogs.errors(cluster.logs(), List.of()))
+          .allMatch(line -> line.contains("router is too new for cluster version " + OLD_VERSION));
     }
   }
 

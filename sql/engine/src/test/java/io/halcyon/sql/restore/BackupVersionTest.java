@@ -8,6 +8,8 @@ import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.SessionRunner;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A backup must not take new formats into a cluster in which the previous release may run.
 class BackupVersionTest {
@@ -34,6 +36,16 @@ class BackupVersionTest {
     target.level = Finalization.AFTER;
     var _ = backup.restore(EVERYTHING, target);
     assertThat(new SessionRunner(target).run("select lower(c) from t")).containsExactly("É");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"21, 1", "22, 0"})
+  void onlyThatOfAVersionBelow22HasItsIndexesRebuilt(int clusterVersion, int invalid) {
+    InMemoryStorage source = new InMemoryStorage();
+    source.level = clusterVersion;
+    new SessionRunner(source).run("create table t (c text); create index on t (lower(c))");
+
+    assertThat(new MemoryBackup(source).restore(EVERYTHING, target)).hasSize(invalid);
   }
 
   @Test
