@@ -1,5 +1,6 @@
 package io.halcyon.router.replication;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.context.ReplicationSlots.Message;
 import io.halcyon.sql.context.ReplicationSlots.Read;
 import io.halcyon.sql.context.SessionContext;
@@ -57,8 +58,16 @@ final class CollectedChanges implements DecoderOutput {
         new SlotDecoder.Request(
             read.databaseId(), options.publications(), format, slot.confirmed(), () -> {});
     try (SlotDecoder decoder = new SlotDecoder(sources, request, this)) {
-      while (decoder.poll().compareTo(end) < 0) {
-        slot.requireHeld();
+      try {
+        while (decoder.poll().compareTo(end) < 0) {
+          slot.requireHeld();
+        }
+      } catch (SqlError e) {
+        // A publication may be missing only after the changes that are wanted.
+        if (!e.sqlState().equals(SqlState.UNDEFINED_OBJECT)
+            || decoder.resolved().compareTo(end) < 0) {
+          throw e;
+        }
       }
       return end;
     } catch (Complete _) {

@@ -5,7 +5,6 @@ import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.feed.KeyChanges;
 import io.halcyon.router.watch.Cursor;
 import io.halcyon.router.watch.Watches;
-import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.engine.catalog.LayoutCache;
@@ -43,25 +42,24 @@ final class SlotDecoder implements AutoCloseable {
   private final LogicalDecoder decoder;
   private final KeyChanges changes;
   private @Nullable ChangefeedSchema schema;
-  private Lsn resolved;
 
   /// @throws io.halcyon.sql.error.SqlError 42704 if a publication does not exist
   SlotDecoder(Sources sources, Request request, DecoderOutput output) {
     this.engine = sources.engine();
     this.request = request;
     this.output = output;
-    this.resolved = request.after();
-    long after = resolved.timestamp();
+    long after = request.after().timestamp();
     this.decoder =
         new LogicalDecoder(
-            new LogicalDecoder.Source(sources.storage(), this::catalogAt, request.publications()),
+            new LogicalDecoder.Source(
+                sources.storage(),
+                this::catalogAt,
+                () -> engine.catalog().in(request.databaseId()),
+                request.publications()),
             after,
             request.format(),
             engine.memory(),
             output);
-    // A publication that is younger than the position applies from its creation on.
-    CatalogSnapshot current = engine.catalog().in(request.databaseId());
-    decoder.missingPublications().forEach(name -> current.publications().require(name));
     this.changes = new KeyChanges(sources.watches(), PROGRESS_MILLIS);
     changes.follow(decoder.prefixes(), Cursor.after(after));
   }
@@ -80,7 +78,13 @@ final class SlotDecoder implements AutoCloseable {
   Lsn poll() {
     output.onProgress();
     changes.poll(POLL, this::decode);
-    return resolved;
+    return resolved();
+  }
+
+  /// Returns a position below which the output has all transactions.
+  Lsn resolved() {
+    long sent = decoder.sentUpTo();
+    return sent > request.after().timestamp() ? Lsn.after(sent) : request.after();
   }
 
   private void decode(WatchResponse message) {
@@ -100,7 +104,6 @@ final class SlotDecoder implements AutoCloseable {
     if (decoder.resolve(message.getResolvedTimestamp())) {
       changes.follow(decoder.prefixes(), Cursor.after(message.getResolvedTimestamp()));
     }
-    resolved = resolved.max(Lsn.after(message.getResolvedTimestamp()));
   }
 
   @Override

@@ -9,7 +9,8 @@ import org.postgresql.util.PSQLWarning;
 import org.postgresql.util.ServerErrorMessage;
 
 /// Reads the warnings that a source sends within a stream. PostgreSQL up to 17 fails a stream whose
-/// publication is missing. Later versions and Halcyon only warn, and omit its changes. Stateless.
+/// publication is missing. Later versions, and Halcyon up to 0.5.0, only warn and omit its changes.
+/// Stateless.
 final class StreamWarnings {
   private StreamWarnings() {}
 

@@ -12,6 +12,11 @@ record KeyUpdate(UniqueKeys.Moved keys, byte[] update, byte[] delete, byte[] ins
     return delete.length > 0;
   }
 
+  KeyUpdate with(UniqueKeys.Moved other) {
+    return new KeyUpdate(other, update, delete, insert);
+  }
+
+  /// Omits the spans.
   byte[] toBytes() {
     MessageBuilder out = new MessageBuilder('K');
     for (long[] hashes : List.of(keys.released(), keys.taken())) {

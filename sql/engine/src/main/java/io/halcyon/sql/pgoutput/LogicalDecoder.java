@@ -1,6 +1,8 @@
 package io.halcyon.sql.pgoutput;
 
-import io.halcyon.core.failure.SqlState;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Publications;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.engine.catalog.LayoutCache;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +27,11 @@ import org.jspecify.annotations.Nullable;
 /// {@link #prefixes}, and passes their changes in the order of timestamp and key.
 ///
 /// The catalog's version sorts before all change records and rows. All changes of one timestamp
-/// form one transaction. Owned by one thread.
+/// form one transaction.
+///
+/// While a publication is dropped or has another name, the decoder stays at the position before
+/// that, and goes on watching its tables. It fails at their first change, and at once if the name
+/// is not going to return. Owned by one thread.
 public final class LogicalDecoder implements AutoCloseable {
   private static final byte[] VERSION = ChangefeedSchema.versionKey();
 
@@ -32,8 +39,17 @@ public final class LogicalDecoder implements AutoCloseable {
   ///
   /// @param catalogs returns the catalog at a timestamp, as seen from the publications' database;
   ///   the timestamps ascend
+  /// @param current returns the newest catalog, seen likewise
   public record Source(
-      Storage storage, LongFunction<LayoutCache> catalogs, List<String> publications) {}
+      Storage storage,
+      LongFunction<LayoutCache> catalogs,
+      Supplier<CatalogSnapshot> current,
+      List<String> publications) {}
+
+  /// A publication that was dropped or renamed, whether or not its name has returned.
+  ///
+  /// @param before the last catalog that had it
+  private record Lapse(String name, PublishedCatalog before) {}
 
   private final Source source;
   private final ValueFormat format;
@@ -43,6 +59,10 @@ public final class LogicalDecoder implements AutoCloseable {
   private PublishedCatalog catalog;
   private Set<Bytes> prefixes = Set.of();
   private @Nullable CommitDecoder pending;
+  private long sentUpTo;
+
+  /// Null unless the catalog lacks a publication, or the pending transaction has replaced one.
+  private @Nullable Lapse lapse;
 
   /// Whether the prefixes include placement groups that only one timestamp needed.
   private boolean watchesOtherGroups;
@@ -54,13 +74,28 @@ public final class LogicalDecoder implements AutoCloseable {
   private Set<Integer> unwatchedGroups = Set.of();
 
   /// @param after the timestamp above which changes will be passed
+  /// @throws SqlError 42704 if a publication exists neither then nor now
   public LogicalDecoder(
       Source source, long after, ValueFormat format, ProcessMemory memory, DecoderOutput output) {
     this.source = source;
     this.format = format;
     this.memory = memory;
     this.output = output;
-    this.catalog = catalogAt(after);
+    this.sentUpTo = after;
+    LayoutCache first = source.catalogs().apply(after);
+    Map<String, Integer> renamed = new HashMap<>();
+    for (String name : source.publications()) {
+      // A publication applies from its creation on, whatever its name was then.
+      if (first.snapshot().publications().named(name) == null) {
+        renamed.put(name, source.current().get().publications().require(name).id());
+      }
+    }
+    this.catalog =
+        new PublishedCatalog(
+            first,
+            new PublishedCatalog.Wanted(source.publications(), renamed, Set.of()),
+            source.storage(),
+            format);
     this.tablespaceGroups = tablespaceGroups(List.of(catalog));
     var _ = watch(Set.of());
   }
@@ -72,14 +107,9 @@ public final class LogicalDecoder implements AutoCloseable {
         .collect(Collectors.toSet());
   }
 
-  private PublishedCatalog catalogAt(long timestamp) {
-    return new PublishedCatalog(
-        source.catalogs().apply(timestamp), source.publications(), source.storage(), format);
-  }
-
-  /// Returns the names of the publications that do not exist at the decoder's position.
-  public List<String> missingPublications() {
-    return List.copyOf(catalog.missing());
+  /// Returns a timestamp up to which all transactions have been sent.
+  public long sentUpTo() {
+    return sentUpTo;
   }
 
   /// Returns the prefixes of the keys to watch.
@@ -92,6 +122,7 @@ public final class LogicalDecoder implements AutoCloseable {
   /// @param value null if the key was deleted
   /// @param replaced null if the key was absent
   /// @return whether the {@link #prefixes} have changed; they apply to the rest of this timestamp
+  /// @throws SqlError 42704 if a change is not published because a publication is missing
   public boolean change(
       long timestamp, byte[] key, byte @Nullable [] value, byte @Nullable [] replaced) {
     sendUpTo(timestamp - 1);
@@ -99,18 +130,36 @@ public final class LogicalDecoder implements AutoCloseable {
     if (isRecord && value == null) {
       return false; // it has expired
     }
-    CommitDecoder commit =
-        pending == null ? new CommitDecoder(timestamp, catalog, format, memory, output) : pending;
-    pending = commit;
     if (Arrays.equals(key, VERSION)) {
-      return changeCatalog(commit);
+      return changeCatalog(timestamp);
     }
+    if (isRecord
+        && value != null
+        && ChangeRecords.kind(value) == ChangeRecords.Kind.CATALOG_COMMIT) {
+      if (lapse != null
+          && Lists.any(
+              ChangeRecords.unpublishedTables(value), lapse.before().tables()::containsKey)) {
+        throw PublishedCatalog.missing(lapse.name());
+      }
+      if (!catalog.lapsed().isEmpty()) {
+        return false;
+      }
+    }
+    catalog.requirePublications();
+    CommitDecoder commit = commitAt(timestamp, catalog);
     if (isRecord && value != null) {
       commit.onRecord(key, value);
       return !unwatchedGroups.isEmpty() && mayEditCatalog(value) && watchAllGroups();
     }
     commit.onKey(key, value, replaced);
     return false;
+  }
+
+  private CommitDecoder commitAt(long timestamp, PublishedCatalog before) {
+    if (pending == null) {
+      pending = new CommitDecoder(timestamp, before, format, memory, output);
+    }
+    return pending;
   }
 
   /// A part of a large record cannot be read alone.
@@ -133,20 +182,24 @@ public final class LogicalDecoder implements AutoCloseable {
     return watch(tablespaceGroups);
   }
 
-  private boolean changeCatalog(CommitDecoder commit) {
+  private boolean changeCatalog(long timestamp) {
     PublishedCatalog before = catalog;
-    catalog = catalogAt(commit.timestamp());
-    for (String name : catalog.missing()) {
-      if (!before.missing().contains(name)) {
-        output.warn(
-            new SqlError(
-                SqlState.WARNING,
-                "publication \"%s\" was dropped or renamed, and publishes no more changes"
-                    .formatted(name)));
+    catalog = before.next(source.catalogs().apply(timestamp));
+    String replaced = before.replacedIn(catalog);
+    if (lapse == null && replaced != null) {
+      lapse = new Lapse(replaced, before);
+    }
+    if (!catalog.lapsed().isEmpty()) {
+      Publications now = source.current().get().publications();
+      // New storage has changes that the watch does not see.
+      if (Lists.any(catalog.lapsed(), name -> now.named(name) == null)
+          || !before.storages().containsAll(catalog.storages())) {
+        catalog.requirePublications();
       }
+      return false;
     }
     described.keySet().removeIf(id -> catalog.snapshot().find(id) == null);
-    commit.onCatalog(catalog);
+    commitAt(timestamp, before).onCatalog(catalog);
     tablespaceGroups = tablespaceGroups(List.of(before, catalog));
     // The transaction may have written a table before it dropped or moved it.
     watchesOtherGroups = !catalog.groups().containsAll(before.groups());
@@ -169,7 +222,7 @@ public final class LogicalDecoder implements AutoCloseable {
   /// @return whether the {@link #prefixes} have changed; they apply above the timestamp
   public boolean resolve(long timestamp) {
     sendUpTo(timestamp);
-    if (!watchesOtherGroups || pending != null) {
+    if (!watchesOtherGroups || pending != null || lapse != null) {
       return false;
     }
     watchesOtherGroups = false;
@@ -181,6 +234,10 @@ public final class LogicalDecoder implements AutoCloseable {
     if (commit != null && commit.timestamp() <= timestamp) {
       commit.send(described);
       close();
+      lapse = null;
+    }
+    if (pending == null && lapse == null) {
+      sentUpTo = Math.max(sentUpTo, timestamp);
     }
   }
 

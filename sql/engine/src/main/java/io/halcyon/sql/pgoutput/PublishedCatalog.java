@@ -6,10 +6,12 @@ import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.PublicationDescriptor;
+import io.halcyon.sql.catalog.Publications;
 import io.halcyon.sql.catalog.PublishedTable;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.engine.catalog.LayoutCache;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.table.write.ChangeRecords;
 import io.halcyon.sql.text.scalar.Encoding;
@@ -17,6 +19,7 @@ import io.halcyon.sql.value.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,12 +33,32 @@ final class PublishedCatalog {
   /// A shard watches this many prefixes for a feed.
   private static final int PREFIXES_MAX = 1_000;
 
+  /// The publications of a stream.
+  ///
+  /// @param renamed the ids of those that got their names only after the stream's start
+  /// @param found the names that the stream has had a publication for
+  record Wanted(List<String> names, Map<String, Integer> renamed, Set<String> found) {
+    @Nullable PublicationDescriptor find(String name, CatalogSnapshot catalog) {
+      PublicationDescriptor named = catalog.publications().named(name);
+      Integer id = renamed.get(name);
+      return named == null
+              && id != null
+              && catalog.find(id) instanceof PublicationDescriptor earlier
+          ? earlier
+          : named;
+    }
+  }
+
   private final LayoutCache layouts;
-  private final List<String> names;
+  // The version without the edits of the transaction that is being decoded.
+  private final CatalogSnapshot committed;
+  private final Wanted wanted;
   private final Storage storage;
   private final ValueFormat format;
   private final List<PublicationDescriptor> publications = new ArrayList<>();
-  private final List<String> missing = new ArrayList<>();
+
+  /// The names whose publications were dropped or renamed.
+  private final List<String> lapsed = new ArrayList<>();
 
   // The tables that store rows, by id and by the prefix of their keys.
   private final Map<Integer, PublishedTable> tables = new TreeMap<>();
@@ -43,29 +66,33 @@ final class PublishedCatalog {
   private final Map<Integer, TableEncoder> encoders = new HashMap<>();
 
   /// @param layouts as seen from the publications' database
-  PublishedCatalog(LayoutCache layouts, List<String> names, Storage storage, ValueFormat format) {
-    this(layouts, names, storage, format, layouts.snapshot().all());
+  PublishedCatalog(LayoutCache layouts, Wanted wanted, Storage storage, ValueFormat format) {
+    this(layouts, layouts.snapshot(), wanted, storage, format, layouts.snapshot().all());
   }
 
   /// @param listed the objects that {@link #tables} and {@link #tableOf} consider
   private PublishedCatalog(
       LayoutCache layouts,
-      List<String> names,
+      CatalogSnapshot committed,
+      Wanted wanted,
       Storage storage,
       ValueFormat format,
       Iterable<Descriptor> listed) {
     this.layouts = layouts;
-    this.names = names;
+    this.committed = committed;
     this.storage = storage;
     this.format = format;
-    for (String name : names) {
-      PublicationDescriptor found = layouts.snapshot().publications().named(name);
-      if (found == null) {
-        missing.add(name);
-      } else {
-        publications.add(found);
+    Set<String> found = new HashSet<>(wanted.found());
+    for (String name : wanted.names()) {
+      PublicationDescriptor publication = wanted.find(name, layouts.snapshot());
+      if (publication != null) {
+        publications.add(publication);
+        found.add(name);
+      } else if (found.contains(name)) {
+        lapsed.add(name);
       }
     }
+    this.wanted = new Wanted(wanted.names(), wanted.renamed(), found);
     for (Descriptor object : listed) {
       if (object instanceof TableDescriptor table && !table.partitioned()) {
         add(table);
@@ -81,11 +108,21 @@ final class PublishedCatalog {
     }
   }
 
+  /// Returns a later committed version.
+  PublishedCatalog next(LayoutCache later) {
+    return new PublishedCatalog(later, wanted, storage, format);
+  }
+
   /// Returns the catalog after a transaction's edits, for its change records. It lists no tables,
   /// so that a step costs only what it changes.
   PublishedCatalog with(List<Descriptor> written, List<Integer> removed) {
     return new PublishedCatalog(
-        layouts.editedAs(snapshot().with(written, removed)), names, storage, format, List.of());
+        layouts.editedAs(snapshot().with(written, removed)),
+        committed,
+        wanted,
+        storage,
+        format,
+        List.of());
   }
 
   /// Returns whether a table that stores rows is published.
@@ -109,9 +146,44 @@ final class PublishedCatalog {
     return storage;
   }
 
-  /// Returns the names of the publications that do not exist in this version.
-  List<String> missing() {
-    return missing;
+  List<String> lapsed() {
+    return lapsed;
+  }
+
+  /// @throws SqlError 42704 if a publication was dropped or renamed
+  void requirePublications() {
+    if (!lapsed.isEmpty()) {
+      throw missing(lapsed.getFirst());
+    }
+  }
+
+  static SqlError missing(String name) {
+    return Publications.missing(name)
+        .withDetail("It was dropped or renamed after the position of the stream.")
+        .withHint(
+            "If it was renamed, read with its new name. If it was dropped, its later changes were"
+                + " not published: create the slot again, and copy the tables again.");
+  }
+
+  /// Returns a name that stands for another publication in a later version, or for none; null if
+  /// there is no such name.
+  @Nullable String replacedIn(PublishedCatalog later) {
+    for (String name : wanted.names()) {
+      PublicationDescriptor was = wanted.find(name, snapshot());
+      PublicationDescriptor is = wanted.find(name, later.snapshot());
+      if (was != null && (is == null || is.id() != was.id())) {
+        return name;
+      }
+    }
+    return null;
+  }
+
+  /// Returns the storage ids of all tables that the publications could have.
+  Set<Integer> storages() {
+    return snapshot().all().stream()
+        .filter(Publications::isPublishable)
+        .map(table -> ((TableDescriptor) table).storage())
+        .collect(Collectors.toSet());
   }
 
   @Nullable PublishedTable resolve(TableDescriptor table) {
@@ -136,7 +208,11 @@ final class PublishedCatalog {
         table,
         _ ->
             new TableEncoder(
-                rows(table), requireNonNull(resolve(snapshot().table(table))), snapshot(), format));
+                rows(table),
+                requireNonNull(resolve(snapshot().table(table))),
+                snapshot(),
+                id -> committed.find(id) != null,
+                format));
   }
 
   /// Returns the placement groups of the published tables.

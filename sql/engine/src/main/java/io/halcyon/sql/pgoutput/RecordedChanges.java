@@ -53,6 +53,9 @@ final class RecordedChanges {
 
   private void decode(Change change) {
     output.onProgress();
+    if (!(change instanceof ChangeRecords.CatalogStep)) {
+      catalog.requirePublications();
+    }
     switch (change) {
       case ChangeRecords.CatalogStep(var written, var removed) ->
           catalog = catalog.with(written, removed);
@@ -107,10 +110,11 @@ final class RecordedChanges {
   /// row. They are reordered if it would otherwise find a conflict.
   private void update(
       List<@Nullable Object[]> before, List<@Nullable Object[]> after, TableEncoder encoder) {
-    List<UniqueKeys.Moved> moves = new ArrayList<>();
+    List<UniqueKeys.Moved> keys = new ArrayList<>();
     for (int row = 0; before.size() > 1 && row < before.size(); row++) {
-      moves.add(encoder.immediateKeys().of(before.get(row), after.get(row)));
+      keys.add(encoder.immediateKeys().of(before.get(row), after.get(row)));
     }
+    List<UniqueKeys.Moved> moves = ExclusionConflicts.asKeys(keys, output::onProgress);
     if (UpdateOrder.isSafe(moves)) {
       for (int row = 0; row < before.size(); row++) {
         encoder.update(before.get(row), after.get(row), UniqueKeys.Moved.NONE, transaction);

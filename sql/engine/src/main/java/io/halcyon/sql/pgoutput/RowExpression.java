@@ -12,29 +12,33 @@ import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// A stored expression over the columns of a table, evaluated for one row at a time. It calls no
-/// user-defined function. Not thread-safe.
+/// A stored expression over the columns of a table, evaluated for one row at a time. Not
+/// thread-safe.
 final class RowExpression {
   /// A row filter first runs here, and may compute values of any size.
   private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
 
-  private final EvaluationContext context =
-      new EvaluationContext(
-          SessionContext.FOR_TEXTS,
-          List.of(),
-          (_, _, _) -> {
-            throw new IllegalStateException("a stored expression has no subqueries");
-          },
-          List.of(),
-          this::onAllocated);
-
+  private final EvaluationContext context;
   private final List<ColumnDescriptor> columns;
   private final CompiledExpression compiled;
   private long allocatedBytes;
 
-  RowExpression(BoundExpression expression, TableDescriptor table) {
+  /// @param within is given a context that can call no user-defined function
+  RowExpression(
+      BoundExpression expression, TableDescriptor table, UnaryOperator<EvaluationContext> within) {
+    this.context =
+        within.apply(
+            new EvaluationContext(
+                SessionContext.FOR_TEXTS,
+                List.of(),
+                (_, _, _) -> {
+                  throw new IllegalStateException("a stored expression has no subqueries");
+                },
+                List.of(),
+                this::onAllocated));
     this.columns = table.columns();
     this.compiled = CompiledExpression.of(expression, columns.size());
   }

@@ -16,6 +16,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntPredicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +45,13 @@ final class TableEncoder {
   private final boolean hasIdentity;
   private final boolean sendsWholeRow;
 
+  /// @param isCommitted whether an object is older than the transaction
   TableEncoder(
-      StoredRows rows, PublishedTable published, CatalogSnapshot catalog, ValueFormat format) {
+      StoredRows rows,
+      PublishedTable published,
+      CatalogSnapshot catalog,
+      IntPredicate isCommitted,
+      ValueFormat format) {
     TableDescriptor table = rows.layout().table();
     TableDescriptor relation = published.relation();
     this.rows = rows;
@@ -52,8 +59,10 @@ final class TableEncoder {
     this.format = format;
     this.columnFormats = Lists.map(published.columns(), each -> format.of(each.sqlType(), catalog));
     this.description = RelationMessages.of(published, catalog, format.encoding());
-    this.uniqueKeys = new UniqueKeys(rows.layout(), index -> !index.primary());
-    this.immediateKeys = new UniqueKeys(rows.layout(), index -> !index.deferrable());
+    this.uniqueKeys =
+        new UniqueKeys(rows.layout(), catalog, isCommitted, index -> !index.primary());
+    this.immediateKeys =
+        new UniqueKeys(rows.layout(), catalog, isCommitted, index -> !index.deferrable());
     this.relationOrdinals = ordinals(relation.columns(), table);
     this.ordinals = ordinals(published.columns(), table);
     TableDescriptor identified = relation.identityColumns().isEmpty() ? table : relation;
@@ -85,7 +94,9 @@ final class TableEncoder {
             SessionContext.FOR_TEXTS,
             table.relation(catalog.schemaName(table.schema())));
     return new RowExpression(
-        binder.condition(new Parser(ParserConfig.DEFAULT).expression(filter)), table);
+        binder.condition(new Parser(ParserConfig.DEFAULT).expression(filter)),
+        table,
+        UnaryOperator.identity());
   }
 
   StoredRows rows() {

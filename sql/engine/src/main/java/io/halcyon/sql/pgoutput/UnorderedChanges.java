@@ -5,7 +5,9 @@ import static java.util.Objects.requireNonNull;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.memory.SpillSpace;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,11 +23,16 @@ final class UnorderedChanges implements ChangeSink, AutoCloseable {
   private final MessageSpool keyUpdates;
   private final MessageSpool inserts;
 
+  // The updates under exclusion constraints, whose keys depend on each other.
+  private final MessageSpool spanUpdates;
+  private final List<UniqueKeys.Moved> spans = new ArrayList<>();
+
   UnorderedChanges(SpillSpace space) {
     this.deletes = new MessageSpool(space);
     this.updates = new MessageSpool(space);
     this.keyUpdates = new MessageSpool(space);
     this.inserts = new MessageSpool(space);
+    this.spanUpdates = new MessageSpool(space);
   }
 
   void truncate(RelationMessages relation) {
@@ -45,7 +52,14 @@ final class UnorderedChanges implements ChangeSink, AutoCloseable {
 
   @Override
   public void update(RelationMessages relation, KeyUpdate update) {
-    add(relation, update.toBytes(), keyUpdates);
+    if (update.keys().spans().isEmpty()) {
+      add(relation, update.toBytes(), keyUpdates);
+    } else if (spans.size() < UpdateOrder.WAITING_MAX) {
+      spans.add(update.keys());
+      add(relation, update.toBytes(), spanUpdates);
+    } else {
+      add(relation, update.with(UniqueKeys.Moved.UNKNOWN).toBytes(), keyUpdates);
+    }
   }
 
   @Override
@@ -60,6 +74,12 @@ final class UnorderedChanges implements ChangeSink, AutoCloseable {
 
   /// Appends the changes to a transaction. It may be called once.
   void moveTo(PendingTransaction transaction, Runnable onProgress) {
+    if (!spans.isEmpty()) {
+      Iterator<UniqueKeys.Moved> keys = ExclusionConflicts.asKeys(spans, onProgress).iterator();
+      spanUpdates.forEach(
+          (bytes, _) -> keyUpdates.add(KeyUpdate.of(bytes).with(keys.next()).toBytes()));
+      spanUpdates.close();
+    }
     if (keyUpdates.count() > 0) {
       new UpdateOrder(update -> updates.add(update.update()), this::replace, onProgress)
           .sort(keyUpdates);
@@ -93,6 +113,7 @@ final class UnorderedChanges implements ChangeSink, AutoCloseable {
     try (deletes;
         updates;
         keyUpdates;
+        spanUpdates;
         inserts) {
       relations.clear();
     }

@@ -18,9 +18,10 @@ import java.util.function.LongFunction;
 ///
 /// A Bloom filter of the released keys finds the updates that wait for none; they go first. The
 /// others are sorted topologically. An update is replaced by a delete and an insert if it closes a
-/// cycle, or if too many wait. The result depends only on the updates and their order.
+/// cycle, if its keys are unknown, or if too many wait. The result depends only on the updates and
+/// their order.
 final class UpdateOrder {
-  private static final int WAITING_MAX = 50_000;
+  static final int WAITING_MAX = 50_000;
   private static final int FILTER_BITS_MAX = 1 << 26;
   private static final int FILTER_BITS_PER_UPDATE = 32;
 
@@ -59,7 +60,7 @@ final class UpdateOrder {
   static boolean isSafe(List<UniqueKeys.Moved> updates) {
     Set<Long> taken = new HashSet<>();
     for (UniqueKeys.Moved update : updates) {
-      if (Arrays.stream(update.released()).anyMatch(taken::contains)) {
+      if (update.isUnknown() || Arrays.stream(update.released()).anyMatch(taken::contains)) {
         return false;
       }
       Arrays.stream(update.taken()).forEach(taken::add);
@@ -85,7 +86,9 @@ final class UpdateOrder {
               .anyMatch(key ->
                   released.get(Math.floorMod((int) key, bits))
                       && released.get(Math.floorMod(key >>> 32, bits)));
-      if (!waits) {
+      if (update.keys().isUnknown()) {
+        (updates.count() == 1 ? keep : replace).accept(update);
+      } else if (!waits) {
         keep.accept(update);
       } else if (waiting.size() < WAITING_MAX) {
         addWaiting(update, offset);

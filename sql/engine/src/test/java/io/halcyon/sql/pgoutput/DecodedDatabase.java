@@ -8,6 +8,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.SessionRunner;
 import io.halcyon.sql.engine.catalog.CatalogCache;
+import io.halcyon.sql.engine.catalog.LayoutCache;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.memory.SpillSpace;
@@ -19,7 +20,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -65,16 +68,35 @@ final class DecodedDatabase {
 
   void publish(String tables) {
     commit("create publication p for " + tables);
-    decoder =
-        new LogicalDecoder(
-            new LogicalDecoder.Source(
-                storage,
-                at -> catalogs.schemaAt(at).layouts().inDatabase(DatabaseDescriptor.FIRST_ID),
-                List.of("p")),
-            storage.now,
-            new ValueFormat(SessionContext.FOR_TEXTS, Encoding.UTF8, false),
-            new ProcessMemory(64 << 20, 8 << 20, space),
-            new Output());
+    decoder = decoderAfter(storage.now);
+  }
+
+  private LogicalDecoder decoderAfter(long timestamp) {
+    LongFunction<LayoutCache> at =
+        time -> catalogs.schemaAt(time).layouts().inDatabase(DatabaseDescriptor.FIRST_ID);
+    return new LogicalDecoder(
+        new LogicalDecoder.Source(
+            storage, at, () -> at.apply(storage.now).snapshot(), List.of("p")),
+        timestamp,
+        new ValueFormat(SessionContext.FOR_TEXTS, Encoding.UTF8, false),
+        new ProcessMemory(64 << 20, 8 << 20, space),
+        new Output());
+  }
+
+  /// Commits all texts, and only then starts a decoder before them.
+  void decodeAhead(String... texts) {
+    decoder = null;
+    NavigableMap<Long, NavigableMap<byte[], byte[]>> states = new TreeMap<>();
+    states.put(storage.now, storage.committed());
+    for (String each : texts) {
+      commit(each);
+      states.put(storage.now, storage.committed());
+    }
+    try (LogicalDecoder late = decoderAfter(states.firstKey())) {
+      states
+          .tailMap(states.firstKey(), false)
+          .forEach((at, after) -> decode(at, states.lowerEntry(at).getValue(), after, late));
+    }
   }
 
   /// Runs each text at a timestamp of its own, and passes the watched changes to the decoder.
@@ -92,7 +114,7 @@ final class DecodedDatabase {
     storage.passTime(1);
     work.run();
     if (decoder != null) {
-      decode(before, storage.committed(), decoder);
+      decode(storage.now, before, storage.committed(), decoder);
     }
   }
 
@@ -101,7 +123,10 @@ final class DecodedDatabase {
   }
 
   private void decode(
-      NavigableMap<byte[], byte[]> before, NavigableMap<byte[], byte[]> after, LogicalDecoder to) {
+      long at,
+      NavigableMap<byte[], byte[]> before,
+      NavigableMap<byte[], byte[]> after,
+      LogicalDecoder to) {
     Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
     keys.addAll(before.keySet());
     keys.addAll(after.keySet());
@@ -109,11 +134,11 @@ final class DecodedDatabase {
     for (byte[] key : keys) {
       if (!Arrays.equals(before.get(key), after.get(key))
           && Lists.any(prefixes, prefix -> isPrefix(prefix, key))
-          && to.change(storage.now, key, after.get(key), before.get(key))) {
+          && to.change(at, key, after.get(key), before.get(key))) {
         prefixes = to.prefixes();
       }
     }
-    var _ = to.resolve(storage.now);
+    var _ = to.resolve(at);
   }
 
   private static boolean isPrefix(byte[] prefix, byte[] key) {

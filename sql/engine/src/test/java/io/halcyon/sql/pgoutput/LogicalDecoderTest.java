@@ -306,7 +306,7 @@ class LogicalDecoderTest {
   }
 
   @Test
-  void updatesOfAnExclusionConstraintAreReplacedIfThereAreSeveral() {
+  void updatesOfAnExclusionConstraintAreOrdered() {
     withoutChangeRecords();
     db.commit("create table t (id int primary key, r int4range, exclude using gist (r with &&))");
     db.commit("insert into t values (1, '[1,2)'), (2, '[2,3)')");
@@ -315,8 +315,7 @@ class LogicalDecoderTest {
         "update t set r = '[2,4)' where id = 2",
         "update t set r = '[5,6)' where id = 2; update t set r = '[3,4)' where id = 1");
 
-    assertThat(db.transactions)
-        .containsExactly("U t N(2,[2,4))", "D t K(1,); D t K(2,); I t N(1,[3,4)); I t N(2,[5,6))");
+    assertThat(db.transactions).containsExactly("U t N(2,[2,4))", "U t N(2,[5,6)); U t N(1,[3,4))");
   }
 
   @Test

@@ -1,17 +1,20 @@
 package io.halcyon.sql.pgoutput;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.engine.EarlierForms;
 import io.halcyon.sql.engine.SessionRunner;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.table.write.ChangeRecords;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// `StreamComparisonIT` compares such transactions with PostgreSQL.
 class RecordedChangesTest {
@@ -43,7 +46,7 @@ class RecordedChangesTest {
           insert into t values (3, 3); alter table t alter v type text using concat('x', v); update t set id = 4 where id = 3 | I t N(3,3); U t K(3,) N(4,x3)
           alter table t replica identity full; delete from t where id = 1; alter table t replica identity default | D t O(1,1)
           alter publication p set (publish = 'insert'); delete from t; alter publication p set (publish = 'insert, delete'); insert into t values (3, 3) | I t N(3,3)
-          drop publication p; delete from t; create publication p for all tables; insert into t values (3, 3) | I t N(3,3)
+          drop publication p; create publication p for all tables; insert into t values (3, 3) | I t N(3,3)
           create table n as select 1 a; insert into n values (2); drop table n | I n N(1); I n N(2)
           create type e as enum ('a'); create table n (v e); insert into n values ('a'); alter type e rename value 'a' to 'b'; insert into n values ('b') | I n N(a); I n N(b)
           insert into t values (3, 3); savepoint s; alter table t add w int; insert into t values (4, 4); rollback to s; insert into t values (5, 5) | I t N(3,3); I t N(5,5)
@@ -56,6 +59,75 @@ class RecordedChangesTest {
     db.commit("begin; " + statements + "; commit");
 
     assertThat(db.transactions).containsExactly(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          exclude using gist (int4range(v, v + 2) with &&) | v + 100 | U t N(1,110); U t N(2,120); U t N(3,130)
+          exclude using gist (int4range(v, v + 2) with &&) | v + 1 | U t N(1,11); U t N(2,21); U t N(3,31)
+          exclude using gist (int4range(v, v + 2) with &&) | v + 9 | U t N(3,39); U t N(2,29); U t N(1,19)
+          exclude using gist (int4range(v, v + 2) with &&) | 41 - v | D t K(1,); U t N(2,21); U t N(3,11); I t N(1,31)
+          exclude using gist (int4range(v, v + 2) with &&) where (v > 15) | v - 10 | U t N(1,0); U t N(2,10); U t N(3,20)
+          exclude using btree (v with =) | v + 10 | U t N(3,40); U t N(2,30); U t N(1,20)
+          create unique index on t (tens(v)) | v + 100 | U t N(1,110); U t N(2,120); U t N(3,130)
+          create unique index on t (tens(v)) | v + 1 | U t N(1,11); U t N(2,21); U t N(3,31)
+          create unique index on t (tens(v)) | v + 11 | U t N(3,41); U t N(2,31); U t N(1,21)
+          create unique index on t (tens(v)) | 41 - v | D t K(1,); U t N(2,21); U t N(3,11); I t N(1,31)
+          """)
+  void onlyACycleOfUpdatesIsBrokenUp(String constraint, String value, String expected) {
+    db.commit(
+        """
+        create function tens(n int) returns int immutable language plpgsql as 'begin return n / 10; end';
+        create table t (id int primary key, v int); insert into t values (1, 10), (2, 20), (3, 30)
+        """,
+        constraint.startsWith("create") ? constraint : "alter table t add " + constraint);
+    db.publish("all tables");
+    db.commit("update t set v = " + value);
+
+    assertThat(db.transactions).containsExactly(expected);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "alter publication p rename to q / insert into t values (2) / alter publication q rename to p",
+        "drop publication p / delete from t / create publication p for all tables",
+        "drop publication p / truncate t / create publication p for all tables",
+        "drop publication p / delete from t; create publication p for all tables",
+        "delete from t; drop publication p / create publication p for all tables",
+        "alter publication p rename to q; delete from t; alter publication q rename to p",
+        "drop publication p; delete from t; create publication p for all tables"
+      })
+  void aStreamFailsAtAChangeWhileItsPublicationIsMissing(String transactions) {
+    db.commit("create table t (id int primary key); insert into t values (1)");
+    db.publish("all tables");
+
+    assertThatExceptionOfType(SqlError.class)
+        .isThrownBy(() -> db.decodeAhead(transactions.split(" / ", -1)))
+        .extracting(SqlError::sqlState)
+        .isEqualTo("42704");
+    assertThat(db.transactions).isEmpty();
+  }
+
+  @Test
+  void aStreamPassesAPublicationThatWasMissingWithoutAChange() {
+    db.commit("create table t (id int primary key)");
+    db.publish("all tables");
+    db.decodeAhead(
+        "drop publication p", "create publication p for table t", "insert into t values (1)");
+
+    assertThat(db.transactions).containsExactly("I t N(1)");
+  }
+
+  @Test
+  void aStreamHasTheChangesFromBeforeItsPublicationGotItsName() {
+    db.commit("create table t (id int primary key); create publication former for table t");
+    db.decodeAhead("insert into t values (1)", "alter publication former rename to p");
+
+    assertThat(db.transactions).containsExactly("I t N(1)");
   }
 
   @Test

@@ -73,7 +73,7 @@ class UpdateOrderTest {
     for (int count = 1; count <= 2; count++) {
       List<KeyUpdate> replaced = new ArrayList<>();
       try (MessageSpool spool = new MessageSpool(space)) {
-        UniqueKeys.Moved keys = new UniqueKeys.Moved(new long[] {7}, new long[] {7});
+        UniqueKeys.Moved keys = UniqueKeys.Moved.UNKNOWN;
         for (int i = 0; i < count; i++) {
           spool.add(new KeyUpdate(keys, new byte[1], new byte[1], new byte[1]).toBytes());
         }

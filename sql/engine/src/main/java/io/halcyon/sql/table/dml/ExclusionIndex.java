@@ -4,8 +4,6 @@ import io.halcyon.core.key.KeyDecoder;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.catalog.Exclusion.Operator;
-import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.EntryLayout.KeyPart;
 import io.halcyon.sql.encoding.KeyRange;
@@ -13,15 +11,13 @@ import io.halcyon.sql.encoding.RangeKeys;
 import io.halcyon.sql.memory.ExpressionMemory;
 import io.halcyon.sql.storage.ScanAccess;
 import io.halcyon.sql.storage.SnapshotControl;
+import io.halcyon.sql.table.dml.ExclusionEntries.Entry;
 import io.halcyon.sql.table.scan.EntrySource;
 import io.halcyon.sql.table.scan.EntrySource.RangeReadOptions;
 import io.halcyon.sql.table.write.StatementWriteBuffer;
-import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Cut;
-import io.halcyon.sql.value.Range;
-import io.halcyon.sql.value.Ranges;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -34,9 +30,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds conflicting entries in the index of an exclusion constraint, using only their keys
-/// (docs/internals/sql-execution.md#constraints). Entries that are equal in the `=` parts form a
-/// *group* and are adjacent. If the only other part is a range that must not overlap, only
-/// neighbours have to be compared.
+/// (docs/internals/sql-execution.md#constraints). If the only other part is a range that must not
+/// overlap, only neighbours have to be compared.
 ///
 /// The commit validates these reads, or a repetition of them, at every isolation level. One of two
 /// transactions with conflicting rows therefore fails. Owned by one thread.
@@ -50,13 +45,8 @@ final class ExclusionIndex {
   private final EntryLayout layout;
   private final ExpressionMemory expressionMemory;
   private final boolean validated;
-  private final List<Operator> operators;
-
-  /// The number of leading `=` parts, which define a group.
+  private final ExclusionEntries format;
   private final int equalityParts;
-
-  /// Whether the entries of a group are sorted by the lower bound of their next part.
-  private final boolean byStart;
 
   /// Whether the entries of a group are also disjoint.
   private final boolean disjoint;
@@ -66,15 +56,6 @@ final class ExclusionIndex {
 
   /// The keys of two conflicting entries, in key order.
   record ConflictingKeys(byte[] first, byte[] second) {}
-
-  /// @param group the key prefix that all entries of the group share
-  /// @param others the remaining parts: decoded ranges for range operators, and bytes otherwise
-  private record Entry(byte[] key, Bytes group, List<Object> others) {
-
-    Range span() {
-      return ((Ranges) others.getFirst()).hull();
-    }
-  }
 
   ExclusionIndex(
       SnapshotControl transaction,
@@ -87,14 +68,9 @@ final class ExclusionIndex {
     this.stored = stored;
     this.layout = layout;
     this.expressionMemory = expressionMemory;
-    this.operators = Lists.map(layout.index().parts(), IndexDescriptor.Part::operator);
-    this.equalityParts = operators.lastIndexOf(Operator.EQUAL) + 1;
-    this.byStart =
-        equalityParts < operators.size() && operators.get(equalityParts) == Operator.OVERLAPS;
-    this.disjoint =
-        byStart
-            && equalityParts == operators.size() - 1
-            && layout.parts().get(equalityParts).type().kind() == SqlType.Kind.RANGE;
+    this.format = new ExclusionEntries(layout);
+    this.equalityParts = format.equalityParts();
+    this.disjoint = format.areDisjoint();
   }
 
   /// Returns a conflict among all entries; null if there is none.
@@ -152,7 +128,7 @@ final class ExclusionIndex {
     Function<List<byte[]>, @Nullable Entry> conflicting =
         keys ->
             entries(keys.stream()).stream()
-                .filter(other -> areConflicting(wanted, other))
+                .filter(other -> format.areConflicting(wanted, other))
                 .findAny()
                 .orElse(null);
     byte[] group = wanted.group().array();
@@ -173,7 +149,7 @@ final class ExclusionIndex {
   /// Returns one lock key for each group of the entries. No entry that can conflict has such a key.
   List<byte[]> groupLockKeys(List<byte[]> keys) {
     return keys.stream()
-        .map(this::entry)
+        .map(format::entry)
         .filter(Objects::nonNull)
         .map(Entry::group)
         .distinct()
@@ -257,7 +233,7 @@ final class ExclusionIndex {
 
   /// Returns an encoder that holds a group's key prefix, ready for more parts.
   private KeyEncoder groupPrefix(Bytes group) {
-    KeyDecoder decoder = decoder(group.array());
+    KeyDecoder decoder = format.decoder(group.array());
     KeyEncoder key = layout.prefix();
     for (KeyPart part : layout.parts().subList(0, equalityParts)) {
       key.append(part.keyType(), decoder.next(part.keyType(), part.order()), part.order());
@@ -271,16 +247,10 @@ final class ExclusionIndex {
     if (equalityParts == 0) {
       return null;
     }
-    KeyDecoder decoder = decoder(group.array());
+    KeyDecoder decoder = format.decoder(group.array());
     int start = decoder.position();
     var _ = decoder.next(layout.parts().getFirst().keyType(), layout.parts().getFirst().order());
     return Arrays.copyOfRange(group.array(), start, decoder.position());
-  }
-
-  private KeyDecoder decoder(byte[] key) {
-    KeyDecoder decoder = new KeyDecoder(key);
-    decoder.tablePrefix(layout.index().number());
-    return decoder;
   }
 
   /// Applies `search` to the keys in the ranges, page by page. Returns its first non-null result,
@@ -308,48 +278,8 @@ final class ExclusionIndex {
     return keys.map(Bytes::new)
         .distinct()
         .sorted()
-        .flatMap(key -> Stream.ofNullable(entry(key.array())))
+        .flatMap(key -> Stream.ofNullable(format.entry(key.array())))
         .toList();
-  }
-
-  private @Nullable Entry entry(byte[] key) {
-    KeyDecoder decoder = decoder(key);
-    int groupEnd = decoder.position();
-    List<Object> others = new ArrayList<>();
-    for (int i = 0; i < operators.size(); i++) {
-      KeyPart part = layout.parts().get(i);
-      int start = decoder.position();
-      Object value = decoder.next(part.keyType(), part.order());
-      if (value == null) {
-        return null;
-      }
-      if (i < equalityParts) {
-        groupEnd = decoder.position();
-      } else if (!operators.get(i).isOfRanges()) {
-        others.add(new Bytes(Arrays.copyOfRange(key, start, decoder.position())));
-      } else if (((byte[]) value).length == 0) {
-        return null;
-      } else {
-        others.add(RangeKeys.read(part.type(), (byte[]) value));
-      }
-    }
-    return new Entry(key, new Bytes(Arrays.copyOf(key, groupEnd)), others);
-  }
-
-  private boolean areConflicting(Entry one, Entry other) {
-    boolean all = one.group().equals(other.group());
-    for (int i = 0; all && i < one.others().size(); i++) {
-      Object left = one.others().get(i);
-      Object right = other.others().get(i);
-      all =
-          switch (operators.get(equalityParts + i)) {
-            case EQUAL -> left.equals(right);
-            case UNEQUAL -> !left.equals(right);
-            case OVERLAPS -> ((Ranges) left).overlaps((Ranges) right);
-            case ADJACENT -> ((Ranges) left).isAdjacentTo((Ranges) right);
-          };
-    }
-    return all;
   }
 
   /// A sweep line over entries in key order. It compares each entry with the earlier entries that
@@ -360,11 +290,10 @@ final class ExclusionIndex {
     @Nullable ConflictingKeys add(Entry next) {
       expressionMemory.checkNotCancelled();
       retainedEntries -= active.size();
-      active.removeIf(each ->
-          !each.group().equals(next.group()) || (byStart && each.span().isBefore(next.span())));
+      active.removeIf(each -> format.isPassed(each, next));
       retainedEntries += active.size();
       for (Entry each : active) {
-        if (areConflicting(each, next)) {
+        if (format.areConflicting(each, next)) {
           return new ConflictingKeys(each.key(), next.key());
         }
       }

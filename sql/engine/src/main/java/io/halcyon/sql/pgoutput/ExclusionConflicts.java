@@ -1,0 +1,93 @@
+package io.halcyon.sql.pgoutput;
+
+import io.halcyon.sql.pgoutput.UniqueKeys.Moved;
+import io.halcyon.sql.pgoutput.UniqueKeys.Span;
+import io.halcyon.sql.table.dml.ExclusionEntries;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+/// Finds the simultaneous updates whose new entry conflicts with another's old one under an
+/// exclusion constraint, by a sweep in key order. Each update then releases a key of its own, which
+/// those that must wait for it take, so {@link UpdateOrder} needs to know only keys.
+final class ExclusionConflicts {
+  /// Under `<>`, every update may conflict with every other.
+  private static final int CONFLICTS_MAX = 2_000_000;
+
+  private record Owned(Span span, int update) {}
+
+  private final Runnable onProgress;
+  private final Map<Integer, LongStream.Builder> awaited = new HashMap<>();
+  private final BitSet unknown = new BitSet();
+  private int conflicts;
+
+  private ExclusionConflicts(Runnable onProgress) {
+    this.onProgress = onProgress;
+  }
+
+  /// Returns the updates with keys in place of their spans.
+  static List<Moved> asKeys(List<Moved> updates, Runnable onProgress) {
+    Map<ExclusionEntries, List<Owned>> byIndex = new LinkedHashMap<>();
+    for (int i = 0; i < updates.size(); i++) {
+      for (Span span : updates.get(i).spans()) {
+        byIndex.computeIfAbsent(span.index(), _ -> new ArrayList<>()).add(new Owned(span, i));
+      }
+    }
+    ExclusionConflicts found = new ExclusionConflicts(onProgress);
+    byIndex.forEach(found::sweep);
+    return IntStream.range(0, updates.size()).mapToObj(i -> found.keys(i, updates.get(i))).toList();
+  }
+
+  private void sweep(ExclusionEntries index, List<Owned> entries) {
+    entries.sort(Comparator.comparing(each -> each.span().entry().key(), Arrays::compareUnsigned));
+    List<Owned> released = new ArrayList<>();
+    List<Owned> taken = new ArrayList<>();
+    for (Owned next : entries) {
+      onProgress.run();
+      boolean takes = next.span().taken();
+      List<Owned> others = takes ? released : taken;
+      others.removeIf(each -> index.isPassed(each.span().entry(), next.span().entry()));
+      for (Owned other : others) {
+        if (other.update() != next.update()
+            && index.areConflicting(other.span().entry(), next.span().entry())) {
+          add((takes ? next : other).update(), (takes ? other : next).update());
+        }
+      }
+      (takes ? taken : released).add(next);
+    }
+  }
+
+  private void add(int waiter, int releaser) {
+    if (conflicts < CONFLICTS_MAX) {
+      conflicts++;
+      awaited.computeIfAbsent(waiter, _ -> LongStream.builder()).accept(keyOf(releaser));
+    } else {
+      unknown.set(waiter);
+    }
+  }
+
+  private Moved keys(int update, Moved moved) {
+    if (moved.spans().isEmpty()) {
+      return moved;
+    }
+    if (unknown.get(update)) {
+      return Moved.UNKNOWN;
+    }
+    LongStream waits = awaited.getOrDefault(update, LongStream.builder()).build();
+    return new Moved(
+        LongStream.concat(Arrays.stream(moved.released()), LongStream.of(keyOf(update))).toArray(),
+        LongStream.concat(Arrays.stream(moved.taken()), waits).toArray());
+  }
+
+  /// Spreads the numbers like the hashes of unique keys.
+  private static long keyOf(int update) {
+    return (update + 1L) * 0x9E3779B97F4A7C15L;
+  }
+}
