@@ -1,7 +1,10 @@
 package io.halcyon.router;
 
+import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.router.feed.FeedJobRunner;
+import io.halcyon.router.feed.OrphanedExports;
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /// Connects the jobs that work at destinations to the rest of a router.
 final class JobComponent {
@@ -16,12 +19,11 @@ final class JobComponent {
       SessionComponent sessions) {
     monitoring.localHandler().checkDestinationsWith(sql.destinations()::check);
     Duration timeout = context.config().transactions().callTimeout();
-    FeedJobRunner.register(
-        sessions.feeds(),
-        sql.destinations(),
+    Consumer<HistoryChange> history =
         change -> {
           var _ = cluster.operators().changeHistory(change, timeout);
-        },
-        context.clock());
+        };
+    FeedJobRunner.register(sessions.feeds(), sql.destinations(), history, context.clock());
+    context.closers().push(OrphanedExports.start(sessions.feeds(), history)::close);
   }
 }

@@ -363,6 +363,16 @@ public final class HalcyonClient implements AutoCloseable {
   ///   name moves it
   /// @throws HalcyonException with `OutOfRange` if the history is no longer available
   public void protectFeed(String name, String position) {
+    protect(name, position, false);
+  }
+
+  /// Like [#protectFeed], for a feed that has reached its end and may never continue. The
+  /// protection counts towards no limit on feeds, but can give way to those of later exports.
+  public void protectFinishedExport(String name, String position) {
+    protect(name, position, true);
+  }
+
+  private void protect(String name, String position, boolean finishedExport) {
     if (position.isEmpty()) {
       throw new IllegalArgumentException("the position to protect is empty");
     }
@@ -371,6 +381,7 @@ public final class HalcyonClient implements AutoCloseable {
         ProtectFeedRequest.newBuilder()
             .setName(Text.wellFormed(name))
             .setPosition(position)
+            .setFinishedExport(finishedExport)
             .build());
   }
 

@@ -11,15 +11,20 @@ import io.halcyon.proto.v1.HistoryProtection;
 import io.halcyon.proto.v1.HistoryState;
 import io.halcyon.proto.v1.RecordBackupRequest;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// The protections and the records of backups in the cluster state
 /// (docs/operate/history-protection.md). Protections cover all shards, so splits and moves need not
 /// carry them. Pure.
 public final class HistoryRecords {
-  /// The limit applies separately to feeds and backups, so that feeds cannot crowd out backups.
+  /// The limit applies separately to feeds, finished exports and backups, so that none crowds out
+  /// another.
   private static final int PROTECTIONS_MAX = 100;
 
   private static final int FEEDS_PER_ROLE_MAX = 50;
@@ -89,10 +94,45 @@ public final class HistoryRecords {
                           : "was erased")));
     }
     HistoryState others = release(history, name);
-    requireBelowLimit(others, wanted);
+    if (wanted.hasExportRole()) {
+      others = withRoomForExport(others, nowMillis);
+    } else {
+      requireBelowLimit(others, wanted);
+    }
+    int exports =
+        history.getProtectionsList().stream()
+            .filter(each -> each.getName().equals(name))
+            .mapToInt(HistoryProtection::getExports)
+            .sum();
     return others.toBuilder()
-        .addProtections(wanted.toBuilder().setName(name).setExpiresMillis(expires))
+        .addProtections(
+            wanted.toBuilder()
+                .setName(name)
+                .setExpiresMillis(expires)
+                .setExports(wanted.hasExportRole() ? exports + 1 : exports))
         .build();
+  }
+
+  /// Releases a finished export if there are too many. One that has expired goes first, and then
+  /// one of the role with the most. Among those, an export that has been repeated is the likeliest
+  /// to be continued again.
+  private static HistoryState withRoomForExport(HistoryState history, long nowMillis) {
+    List<HistoryProtection> exports =
+        Lists.filter(history.getProtectionsList(), HistoryProtection::hasExportRole);
+    if (exports.size() < PROTECTIONS_MAX) {
+      return history;
+    }
+    Map<Integer, Long> ofRole =
+        exports.stream()
+            .collect(
+                Collectors.groupingBy(HistoryProtection::getExportRole, Collectors.counting()));
+    Comparator<HistoryProtection> order =
+        Comparator.<HistoryProtection, Boolean>comparing(
+                each -> each.getExpiresMillis() > nowMillis)
+            .thenComparingLong(each -> -ofRole.getOrDefault(each.getExportRole(), 0L))
+            .thenComparing(each -> each.getExports() > 1)
+            .thenComparingLong(HistoryProtection::getTimestamp);
+    return release(history, Collections.min(exports, order).getName());
   }
 
   private static HistoryState erase(ClusterState state, long horizon, long nowMillis) {
@@ -108,7 +148,8 @@ public final class HistoryRecords {
   private static void requireBelowLimit(HistoryState others, HistoryProtection wanted) {
     List<HistoryProtection> alike =
         Lists.filter(
-            others.getProtectionsList(), each -> each.hasFeedRole() == wanted.hasFeedRole());
+            others.getProtectionsList(),
+            each -> each.hasFeedRole() == wanted.hasFeedRole() && !each.hasExportRole());
     String role = wanted.getFeedRole();
     long ofRole = alike.stream().filter(each -> each.getFeedRole().equals(role)).count();
     if (alike.size() >= PROTECTIONS_MAX || (!role.isEmpty() && ofRole >= FEEDS_PER_ROLE_MAX)) {

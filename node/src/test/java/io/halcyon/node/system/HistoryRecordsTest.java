@@ -104,6 +104,33 @@ class HistoryRecordsTest {
     assertThat(state.getHistory().getProtectionsCount()).isEqualTo(101);
   }
 
+  private void export(String name, int role, int hours) {
+    change(
+        HistoryChange.newBuilder()
+            .setProtect(
+                HistoryProtection.newBuilder()
+                    .setName(name)
+                    .setFeedRole("alice")
+                    .setExportRole(role)
+                    .setTimestamp(hoursAgo(hours))));
+  }
+
+  @Test
+  void finishedExportsUseUpNoFeedsAndDisplaceOnlyTheirLike() {
+    export("of another role", 2, 9);
+    export("nightly", 1, 32);
+    export("nightly", 1, 8);
+    export("oldest", 1, 7);
+    IntStream.range(0, 98).forEach(i -> export("once " + i, 1, 1));
+    IntStream.range(0, 50).forEach(i -> protectFeed("alice", i));
+
+    assertThat(state.getHistory().getProtectionsList())
+        .extracting(HistoryProtection::getName)
+        .hasSize(150)
+        .contains("of another role", "nightly")
+        .doesNotContain("oldest");
+  }
+
   @Test
   void aPlaceHasOneRecordWithoutSecrets() {
     backup("s3://key:secret@bucket/shop?token=secret", hoursAgo(9), 0);

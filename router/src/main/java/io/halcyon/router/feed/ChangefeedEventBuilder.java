@@ -9,6 +9,7 @@ import io.halcyon.router.kv.UserKeys;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.table.ChangefeedRowDecoder;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,17 @@ import org.jspecify.annotations.Nullable;
 /// @param before whether events include the previous value
 /// @param storage reads out-of-line values
 record ChangefeedEventBuilder(boolean before, Storage storage) {
+  /// A stored row or key-value pair.
+  ///
+  /// @param timestamp one at which it was current
+  /// @param table null for a pair
+  record Version(
+      ByteString key, ByteString value, long timestamp, @Nullable ChangefeedRowDecoder table) {
+    long outOfLineBytes() {
+      return ChangefeedEventBuilder.outOfLineBytes(key, value);
+    }
+  }
+
   /// Returns how many bytes of out-of-line values must be read to build the event for a change.
   long outOfLineBytes(WatchEvent change) {
     return outOfLineBytes(change.getKey(), change.getValue())
@@ -31,59 +43,80 @@ record ChangefeedEventBuilder(boolean before, Storage storage) {
 
   /// Returns the event for a change of a row or key-value pair.
   FeedEvent of(WatchEvent change, ChangefeedTables tables) {
-    boolean deleted = change.getKind() == WatchEvent.Kind.DELETE;
-    Operation operation =
-        deleted ? Operation.DELETE : change.hasReplaced() ? Operation.UPDATE : Operation.INSERT;
-    return event(
-        operation,
-        change.getTimestamp(),
-        change.getKey(),
-        deleted ? null : change.getValue(),
-        change.hasReplaced() ? change.getReplaced() : null,
-        tables);
+    ByteString key = change.getKey();
+    long at = change.getTimestamp();
+    ChangefeedRowDecoder table = key.byteAt(0) == StoredKey.KV ? null : tables.of(key);
+    Version is =
+        change.getKind() == WatchEvent.Kind.DELETE
+            ? null
+            : new Version(key, change.getValue(), at, table);
+    Version was =
+        change.hasReplaced() ? new Version(key, change.getReplaced(), at - 1, table) : null;
+    return event(operation(is, was), at, key, table, is, was);
   }
 
-  /// Returns the event for a row or pair that a scan read at a timestamp.
-  FeedEvent read(byte[] key, byte[] value, long at, ChangefeedTables tables) {
+  /// Returns the event that turns one version into another; null stands for an absent one.
+  FeedEvent ofChange(
+      long at, @Nullable Version is, @Nullable Version was, @Nullable ChangefeedRowDecoder table) {
     return event(
-        Operation.READ, at, ByteString.copyFrom(key), ByteString.copyFrom(value), null, tables);
+        operation(is, was),
+        at,
+        Objects.requireNonNull(is == null ? was : is).key(),
+        table,
+        is,
+        was);
+  }
+
+  /// Returns the event for a row or pair that a scan has read.
+  FeedEvent read(Version is) {
+    return event(Operation.READ, is.timestamp(), is.key(), is.table(), is, null);
+  }
+
+  boolean isSameRow(Version one, Version other) {
+    return json(one, true).equals(json(other, true));
+  }
+
+  private static Operation operation(@Nullable Version is, @Nullable Version was) {
+    return is == null ? Operation.DELETE : was == null ? Operation.INSERT : Operation.UPDATE;
   }
 
   private FeedEvent event(
       Operation operation,
       long at,
       ByteString key,
-      @Nullable ByteString value,
-      @Nullable ByteString replaced,
-      ChangefeedTables tables) {
+      @Nullable ChangefeedRowDecoder table,
+      @Nullable Version is,
+      @Nullable Version was) {
     FeedEvent.Builder event = FeedEvent.newBuilder().setOperation(operation).setTimestamp(at);
-    if (key.byteAt(0) == StoredKey.KV) {
+    if (table == null) {
       event.setKey(UserKeys.user(key));
-      if (value != null) {
-        event.setAfter(value);
+      if (is != null) {
+        event.setAfter(is.value());
       }
-      if (before && replaced != null) {
-        event.setBefore(replaced);
+      if (before && was != null) {
+        event.setBefore(was.value());
       }
       return event.build();
     }
-    ChangefeedRowDecoder table = tables.of(key);
     event.setTable(table.name());
-    if (value != null) {
-      ChangefeedRowDecoder.RowJson row =
-          table.read(key.toByteArray(), value.toByteArray(), true, asOf(at));
+    if (is != null) {
+      ChangefeedRowDecoder.RowJson row = json(is, true);
       event.setKey(ByteString.copyFromUtf8(row.key())).setAfter(ByteString.copyFromUtf8(row.row()));
     }
     // Some key columns have their exact value only in the row.
-    if (replaced != null && (before || value == null)) {
-      ChangefeedRowDecoder.RowJson row =
-          table.read(key.toByteArray(), replaced.toByteArray(), before, asOf(at - 1));
+    if (was != null && (before || is == null)) {
+      ChangefeedRowDecoder.RowJson row = json(was, before);
       event.setKey(ByteString.copyFromUtf8(row.key()));
       if (before) {
         event.setBefore(ByteString.copyFromUtf8(row.row()));
       }
     }
     return event.build();
+  }
+
+  private ChangefeedRowDecoder.RowJson json(Version row, boolean whole) {
+    return Objects.requireNonNull(row.table())
+        .read(row.key().toByteArray(), row.value().toByteArray(), whole, asOf(row.timestamp()));
   }
 
   private Function<List<byte[]>, List<byte @Nullable []>> asOf(long timestamp) {

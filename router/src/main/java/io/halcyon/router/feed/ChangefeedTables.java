@@ -7,6 +7,7 @@ import io.halcyon.proto.v1.FeedEvent.Operation;
 import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.table.ChangefeedRowDecoder;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,9 +63,11 @@ final class ChangefeedTables {
   record SchemaChange(List<FeedEvent> events, Position position) {}
 
   /// Returns the differences from a later catalog version.
-  SchemaChange diff(ChangefeedSchema next, Position position, long at) {
+  ///
+  /// @param finalized whether a position may say that only differences are to be scanned
+  SchemaChange diff(ChangefeedSchema next, Position position, long at, boolean finalized) {
     var later = new ChangefeedTables(next, position.withPartitions(next.catalog(), true));
-    SchemaChange changed = diff(later, position, at);
+    SchemaChange changed = diff(later, position, at, finalized);
     SchemaChange added = successors(next, changed.position(), at);
     List<FeedEvent> events = new ArrayList<>(changed.events());
     events.addAll(added.events());
@@ -88,7 +91,7 @@ final class ChangefeedTables {
     return new SchemaChange(events, next.withPartitions(schema.catalog(), true));
   }
 
-  private SchemaChange diff(ChangefeedTables later, Position position, long at) {
+  private SchemaChange diff(ChangefeedTables later, Position position, long at, boolean finalized) {
     List<FeedEvent> events = new ArrayList<>();
     Position next = position;
     for (Source.Table source : position.tables()) {
@@ -105,10 +108,17 @@ final class ChangefeedTables {
       if (!after.name().equals(before.name()) || !after.columns().equals(before.columns())) {
         events.add(altered(after, at));
       }
-      if (!ByteString.copyFrom(after.prefix()).equals(ByteString.copyFrom(before.prefix()))
-          && !after.table().isMoveOf(before.table())) {
+      if (Arrays.equals(after.prefix(), before.prefix())
+          || after.table().isMoveOf(before.table())) {
+        continue;
+      }
+      if (finalized
+          && after.isRebuildOf(before)
+          && (after.isComparableTo(before) || (!source.unread() && after.hasOnlyRowsOf(before)))) {
+        next = next.with(source, source.with(source.backlog().including(at - 1)));
+      } else {
         events.add(event(Operation.TRUNCATE, after, at).build());
-        next = next.with(source, source.read(false));
+        next = next.with(source, source.with(Source.Backlog.ALL));
       }
     }
     return new SchemaChange(events, next.withPartitions(later.schema.catalog(), true));

@@ -3,8 +3,9 @@ package io.halcyon.router.feed;
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.HlcTimestamp;
-import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.proto.v1.EventPart;
 import io.halcyon.proto.v1.FeedEvent;
@@ -12,6 +13,7 @@ import io.halcyon.proto.v1.FollowRequest;
 import io.halcyon.proto.v1.FollowResponse;
 import io.halcyon.proto.v1.WatchEvent;
 import io.halcyon.proto.v1.WatchResponse;
+import io.halcyon.router.feed.BacklogScan.State;
 import io.halcyon.router.watch.Cursor;
 import io.halcyon.router.watch.StreamStart;
 import io.halcyon.router.watch.Watch;
@@ -21,14 +23,11 @@ import io.halcyon.sql.context.Client.ClientGone;
 import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.statement.CurrentTenant;
-import io.halcyon.sql.storage.StorageReads.ScanPage;
-import io.halcyon.sql.storage.StorageReads.ScanRequest;
-import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.ChangefeedRowDecoder;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -41,6 +40,10 @@ import org.jspecify.annotations.Nullable;
 /// before all rows of the same timestamp. A row is therefore emitted with the columns that it was
 /// written with, and a table that is truncated or rewritten is scanned again at exactly the
 /// timestamp of that change. A table that is only moved is followed under its new prefix.
+///
+/// A source that the role may not read in a catalog version is *withheld*: it is not watched, and
+/// nothing is resolved. The version that makes it readable again scans its net changes. So does one
+/// that has rebuilt a table, because its transaction may also have written rows.
 ///
 /// Runs on its own thread; any thread may call {@link #end}.
 final class Feed {
@@ -55,8 +58,10 @@ final class Feed {
   /// Converting a value to JSON needs this many times its size.
   private static final int COPIES = 6;
 
-  private static final int PAGE_ROWS = 1_000;
-  private static final ByteString VERSION = ByteString.copyFrom(ChangefeedSchema.versionKey());
+  static final ByteString VERSION = ByteString.copyFrom(ChangefeedSchema.versionKey());
+
+  /// The catalog at the beginning of the backlogs that are being scanned.
+  private record Baseline(long timestamp, ChangefeedSchema schema) {}
 
   private final Feeds owner;
   private final FollowRequest request;
@@ -71,6 +76,7 @@ final class Feed {
   private int pendingBytes;
   private Position position;
   private ChangefeedTables tables;
+  private @Nullable Baseline baseline;
   private volatile @Nullable Failure ending;
   private volatile @Nullable ChangefeedQueue activeQueue;
 
@@ -104,16 +110,22 @@ final class Feed {
     ChangefeedSchema schema = schemaAt(given.schemaAt(VERSION), null);
     // Partitions need no privileges of their own, so a client's list of them is not trusted.
     this.position = given.withPartitions(schema.catalog(), request.getInitialScan());
-    if (position.scanned().isEmpty()) {
-      // A position of an earlier release may lack them.
-      var added = ChangefeedTables.successors(schema, position, given.schemaAt(VERSION));
-      pendingEvents.addAll(added.events());
-      this.position = added.position();
-    }
     this.tables = new ChangefeedTables(schema, position);
     requireTables();
-    privileges.require(position, tables.schema());
-    privileges.requireAtStart(position, tables.schema());
+    privileges.require(position, schema);
+    long at = given.schemaAt(VERSION);
+    privileges.requireAtStart(
+        position, at, then -> (then == at ? schema : schemaAt(then, null)).catalog());
+    if (position.scanned().isEmpty()) {
+      // A position of an earlier release may lack them.
+      var added = ChangefeedTables.successors(schema, position, at);
+      pendingEvents.addAll(added.events());
+      this.position = withholding(added.position(), schema, at);
+      this.tables = new ChangefeedTables(schema, position);
+      if (!added.events().isEmpty()) {
+        privileges.require(position, schema);
+      }
+    }
   }
 
   /// Returns the position at which a feed would begin, and fails as the feed would. Blocks.
@@ -121,9 +133,7 @@ final class Feed {
     Feed feed = new Feed(owner, request, null, privileges);
     try (feed.reservation) {
       feed.awaitStart();
-      owner
-          .protectedTimestamps()
-          .protectPagedRead(feed.position.cursor().resolved(), feed::describe);
+      owner.protectedTimestamps().protectPagedRead(feed.position.neededFrom(), feed::describe);
       // Events of tables that have taken a name precede the position, so a given one stays.
       return request.hasPosition()
           ? request.getPosition()
@@ -151,11 +161,12 @@ final class Feed {
     ChangefeedSchema schema = schemaAt(start, null);
     List<Source> sources = new ArrayList<>();
     for (String name : request.getTablesList().stream().distinct().toList()) {
+      privileges.requireDatabaseOf(name, schema.catalog());
       int id = schema.tableNamed(name).table().id();
       if (sources.stream().anyMatch(s -> s instanceof Source.Table t && t.id() == id)) {
         throw new HalcyonException(new Failure.Invalid("table " + name + " is named twice"));
       }
-      sources.add(new Source.Table(id, name, request.getInitialScan(), false));
+      sources.add(new Source.Table(id, name, Source.Backlog.of(request.getInitialScan()), false));
     }
     sources.addAll(Position.pairs(request));
     Position.requireBounds(sources);
@@ -225,7 +236,7 @@ final class Feed {
       sink().complete();
     } catch (HalcyonException e) {
       owner.requireHistory(requestedStart); // the more exact cause
-      throw explained(e, position.cursor().resolved());
+      throw explained(e, position.neededFrom());
     }
   }
 
@@ -245,33 +256,77 @@ final class Feed {
     return position.isAllGone() && position.schemaAt(VERSION) >= openedAt;
   }
 
-  /// Emits one page of a source as of the position's timestamp.
+  /// Emits one page of a source's backlog as of the position's timestamp.
   private void scan(Source source) {
-    byte[] prefix = prefix(source);
-    byte[] last = position.scanned().toByteArray();
-    byte[] start = last.length == 0 ? prefix : Arrays.copyOf(last, last.length + 1);
-    byte[] end = Objects.requireNonNull(StoredKey.prefixEnd(prefix));
-    long at = position.cursor().resolved();
-    StorageTransaction transaction = owner.storage().beginAt(at, reservation);
-    ScanPage page;
-    try {
-      page = transaction.scan(new ScanRequest(start, end, null, PAGE_ROWS, false));
-    } finally {
-      transaction.rollback();
-    }
-    for (int row = 0; row < page.keys().size(); row++) {
-      byte[] key = page.keys().get(row);
-      byte[] value = page.values().get(row);
-      position = position.scannedTo(source, ByteString.copyFrom(key));
-      emit(
-          source instanceof Source.Table ? ChangefeedRowDecoder.outOfLineBytes(value) : 0,
-          () -> eventBuilder.read(key, value, at, tables));
-    }
-    if (!page.more()) {
-      position = position.scannedTo(source, ByteString.EMPTY);
+    BacklogScan scan = scanOf(source);
+    ByteString scanned =
+        scan == null
+            ? ByteString.EMPTY
+            : scan.next(
+                position.scanned(),
+                reservation,
+                (key, outOfLineBytes, event) -> {
+                  position = position.scannedTo(source, key);
+                  emit(outOfLineBytes, event);
+                });
+    position = position.scannedTo(source, scanned);
+    if (scanned.isEmpty() && Lists.any(position.sources(), Source::withheld)) {
+      // The position may have been that of another role.
+      position = withholding(position, tables.schema(), position.cursor().resolved());
     }
     flush();
     reservation.shrinkTo(0);
+  }
+
+  /// Returns null if the source is known to have no differences.
+  private @Nullable BacklogScan scanOf(Source source) {
+    long at = position.cursor().resolved();
+    long since = source.backlog().since();
+    State now;
+    State earlier = null;
+    switch (source) {
+      case Source.Pairs pairs -> {
+        now = new State(pairs.stored(), at, null);
+        earlier = since == 0 ? null : new State(pairs.stored(), since, null);
+      }
+      case Source.Table followed -> {
+        ChangefeedRowDecoder table = Objects.requireNonNull(tables.table(followed.id()));
+        now = State.of(table, at);
+        if (since != 0) {
+          ChangefeedRowDecoder old = tableAsOf(since, followed.id());
+          if (since == at - 1 && table.hasOnlyRowsOf(old)) {
+            return null;
+          }
+          earlier = State.of(old, since);
+        }
+      }
+    }
+    return new BacklogScan(owner.storage(), eventBuilder, now, earlier);
+  }
+
+  private ChangefeedRowDecoder tableAsOf(long timestamp, int id) {
+    if (baseline == null || baseline.timestamp() != timestamp) {
+      baseline = new Baseline(timestamp, schemaAt(timestamp, null));
+    }
+    ChangefeedRowDecoder table = baseline.schema().table(id);
+    if (table == null) {
+      throw new HalcyonException(new Failure.Invalid("not a position of this cluster's feeds"));
+    }
+    return table;
+  }
+
+  /// Returns a position that withholds what the role may not read in a catalog version.
+  ///
+  /// @throws SqlError 42501 if there is any such source, and the upgrade is not finalized
+  private Position withholding(Position from, ChangefeedSchema schema, long at) {
+    Position next = from.withholding(privileges.hiddenIn(schema.catalog(), from), at);
+    if (!owner.isFinalized() && Lists.any(next.sources(), Source::withheld)) {
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "permission denied as of %s: the feed can pass that time once the upgrade is finalized"
+              .formatted(new HlcTimestamp(at)));
+    }
+    return next;
   }
 
   private byte[] prefix(Source source) {
@@ -286,7 +341,7 @@ final class Feed {
     List<ByteString> prefixes = new ArrayList<>();
     prefixes.add(VERSION);
     for (Source source : position.sources()) {
-      if (wanted.test(source) && !(source instanceof Source.Table table && table.gone())) {
+      if (wanted.test(source) && !source.gone()) {
         prefixes.add(ByteString.copyFrom(prefix(source)));
       }
     }
@@ -295,6 +350,7 @@ final class Feed {
 
   /// Streams changes until a source must be scanned or the set of watched keys changes.
   private void follow() {
+    baseline = null;
     ChangefeedQueue queue = new ChangefeedQueue(reservation, Purpose.FEED);
     List<ByteString> prefixes = prefixes(source -> !source.unread());
     WatchTarget target = WatchTarget.feed(prefixes, position.cursor(), request.getProgressMillis());
@@ -351,21 +407,21 @@ final class Feed {
   /// @return whether the set of watched keys has changed
   private boolean applySchemaChange(long at) {
     ChangefeedSchema schema = schemaAt(at, tables.schema());
-    ChangefeedTables.SchemaChange changed = tables.diff(schema, position, at);
-    ChangefeedTables later = new ChangefeedTables(schema, changed.position());
-    boolean others =
-        !changed.position().sources().equals(position.sources()) || !tables.hasSamePrefixes(later);
+    ChangefeedTables.SchemaChange changed = tables.diff(schema, position, at, owner.isFinalized());
+    Position next = withholding(changed.position(), schema, at);
+    ChangefeedTables later = new ChangefeedTables(schema, next);
+    boolean others = !next.sources().equals(position.sources()) || !tables.hasSamePrefixes(later);
     tables = later;
-    position = changed.position();
+    position = next;
     privileges.require(position, later.schema());
     changed.events().forEach(this::emit);
     return others;
   }
 
   /// @param outOfLineBytes the size of the out-of-line values that are read to build the event
-  private void emit(long outOfLineBytes, Supplier<FeedEvent> event) {
+  private void emit(long outOfLineBytes, Supplier<@Nullable FeedEvent> event) {
     if (outOfLineBytes == 0) {
-      emit(event.get());
+      Optional.ofNullable(event.get()).ifPresent(this::emit);
       return;
     }
     long neededBytes = COPIES * outOfLineBytes;
@@ -375,7 +431,7 @@ final class Feed {
     if (!granted.join()) {
       throw new HalcyonException(Failure.Overloaded.noRoom(neededBytes));
     }
-    emit(event.get());
+    Optional.ofNullable(event.get()).ifPresent(this::emit);
     reservation.release(neededBytes);
   }
 
@@ -424,12 +480,12 @@ final class Feed {
     owner.requireHistory(requestedStart);
     String clusterId = owner.watches().cluster().getClusterId();
     response.addAllEvents(pendingEvents).setPosition(position.inCluster(clusterId).text());
-    if (!position.isMidTimestamp() && position.unread() == null) {
+    if (position.isResolved()) {
       response.setResolvedTimestamp(position.cursor().resolved());
     }
     pendingEvents.clear();
     pendingBytes = 0;
-    owner.protectedTimestamps().protectPagedRead(position.cursor().resolved(), this::describe);
+    owner.protectedTimestamps().protectPagedRead(position.neededFrom(), this::describe);
     sink().send(response.build(), reservation);
   }
 

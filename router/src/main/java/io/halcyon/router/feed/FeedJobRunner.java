@@ -20,7 +20,7 @@ import io.halcyon.router.feed.sink.SinkMismatchException;
 import io.halcyon.sql.ast.MaintenanceStatement.StartJob;
 import io.halcyon.sql.audit.AuditClass;
 import io.halcyon.sql.audit.AuditEvent;
-import io.halcyon.sql.catalog.store.Job;
+import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.engine.job.JobErrors;
 import io.halcyon.sql.engine.job.JobRunner;
 import io.halcyon.sql.engine.job.RunningJob;
@@ -110,19 +110,24 @@ public final class FeedJobRunner implements JobRunner<FeedJobSpec> {
     String target = definition.to().target();
     try {
       // An existing protection may be that of an older position in the sink.
-      if (job.progress().checkpoint() == null && !isProtected(definition)) {
-        protect(job, job.specification().start());
+      if (job.progress().checkpoint() == null && protectionOf(definition) == null) {
+        protect(job, neededFrom(job.specification().start()), false);
       }
       job.requireRunning();
       ChangefeedPrivileges privileges = feeds.privilegesOf(definition);
       privileges.requireDestination();
       try (FeedSink sink = open(definition)) {
         FeedDelivery delivery =
-            new FeedDelivery(job, sink, position -> protect(job, position), clock);
+            new FeedDelivery(
+                job, sink, position -> protect(job, neededFrom(position), false), clock);
         if (delivery.run(feeds, privileges, leaseDuration)) {
           release(definition);
+        } else {
+          protect(job, neededFrom(sink.position()), true);
         }
       }
+    } catch (SqlError e) {
+      throw awaitsGrant(job.specification(), e) ? JobErrors.transientError(e.message()) : e;
     } catch (HalcyonException e) {
       job.requireRunning();
       throw errorOf(e);
@@ -133,12 +138,21 @@ public final class FeedJobRunner implements JobRunner<FeedJobSpec> {
     }
   }
 
+  /// A job that no session waits for outlasts a revocation, unless its role is gone.
+  private boolean awaitsGrant(FeedJobSpec spec, SqlError error) {
+    return spec.until() == 0
+        && error.sqlState().equals(SqlState.INSUFFICIENT_PRIVILEGE)
+        && feeds.engine().catalog().find(spec.definition().role()) instanceof RoleDescriptor;
+  }
+
   private FeedSink open(FeedJobSpec.Definition definition) throws IOException {
     DestinationPath to = definition.to();
     return switch (destinations.open(to)) {
-      case Destination.Directory directory ->
-          FeedDirectory.open(
-              Destinations.within(directory, to.name(), to.path()), definition.follows());
+      case Destination.Directory directory -> {
+        FeedJobStarter.requirePlain(directory, to);
+        yield FeedDirectory.open(
+            Destinations.within(directory, to.name(), to.path()), definition.follows());
+      }
       case Destination.Kafka kafka ->
           new KafkaAddress(kafka.brokers(), kafka.topicPrefix() + to.path())
               .opener(definition.follows(), settings(kafka), KAFKA_CALL_TIMEOUT)
@@ -158,22 +172,55 @@ public final class FeedJobRunner implements JobRunner<FeedJobSpec> {
     return settings;
   }
 
-  private boolean isProtected(FeedJobSpec.Definition definition) {
+  /// Returns null if the feed has no protection, or it has expired.
+  private @Nullable HistoryProtection protectionOf(FeedJobSpec.Definition definition) {
     return feeds.watches().cluster().getHistory().getProtectionsList().stream()
-        .anyMatch(each ->
+        .filter(each ->
             each.getName().equals(definition.protectionName())
-                && each.getExpiresMillis() > clock.wallMillis());
+                && each.getExpiresMillis() > clock.wallMillis())
+        .findAny()
+        .orElse(null);
   }
 
-  private void protect(RunningJob<FeedJobSpec> job, String position) {
-    history.accept(
-        HistoryChange.newBuilder()
-            .setProtect(
-                HistoryProtection.newBuilder()
-                    .setName(job.specification().definition().protectionName())
-                    .setTimestamp(Position.parse(position).cursor().resolved())
-                    .setFeedRole(job.job().asker().user()))
-            .build());
+  private static long neededFrom(String position) {
+    return Position.parse(position).neededFrom();
+  }
+
+  /// @param finished whether the protection only keeps the place for a later export
+  private void protect(RunningJob<FeedJobSpec> job, long timestamp, boolean finished) {
+    FeedJobSpec.Definition definition = job.specification().definition();
+    HistoryProtection.Builder protection =
+        HistoryProtection.newBuilder()
+            .setName(definition.protectionName())
+            .setTimestamp(timestamp)
+            .setFeedRole(job.job().asker().user());
+    if (finished) {
+      protection.setExportRole(definition.role());
+    }
+    history.accept(HistoryChange.newBuilder().setProtect(protection).build());
+  }
+
+  /// Leaves the protection of a job that has failed or was canceled, if another can continue there.
+  private void settleProtection(RunningJob<FeedJobSpec> job) {
+    FeedJobSpec spec = job.specification();
+    String cause = Objects.requireNonNull(job.job().stopping()).sqlState();
+    HistoryProtection protection = protectionOf(spec.definition());
+    // A timeout of one export must not cost a periodic job its place.
+    boolean canceled =
+        cause.equals(SqlState.QUERY_CANCELED)
+            && (spec.until() == 0 || (protection != null && protection.getExports() == 0));
+    // The sink is another feed's, and this one has no place there.
+    boolean neverBegun =
+        cause.equals(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE)
+            && job.progress().checkpoint() == null
+            && protection != null
+            && protection.getExports() == 0
+            && protection.getTimestamp() == neededFrom(spec.start());
+    if (canceled || neverBegun || cause.equals(SqlState.SNAPSHOT_TOO_OLD)) {
+      release(spec.definition());
+    } else if (spec.until() != 0 && protection != null && !protection.hasExportRole()) {
+      protect(job, protection.getTimestamp(), true);
+    }
   }
 
   private void release(FeedJobSpec.Definition definition) {
@@ -183,11 +230,7 @@ public final class FeedJobRunner implements JobRunner<FeedJobSpec> {
   @Override
   public void cleanUp(RunningJob<FeedJobSpec> job) {
     FeedJobSpec.Definition definition = job.specification().definition();
-    Job.StoredError problem = Objects.requireNonNull(job.job().stopping());
-    // After an outage of the sink, the next periodic job must find the history.
-    if (!JobErrors.isTransient(problem.error())) {
-      release(definition);
-    }
+    settleProtection(job);
     DestinationPath to = definition.to();
     try {
       if (destinations.obstacle(to) == null

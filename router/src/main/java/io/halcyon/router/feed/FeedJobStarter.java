@@ -103,6 +103,7 @@ record FeedJobStarter(Feeds feeds, Destinations destinations, JobControl jobs)
     Duration portion =
         switch (destinations.open(to)) {
           case Destination.Directory directory -> {
+            requirePlain(directory, to);
             requireFeedFolder(directory, to);
             yield fileTime;
           }
@@ -123,6 +124,14 @@ record FeedJobStarter(Feeds feeds, Destinations destinations, JobControl jobs)
         request.role(),
         (int) resolved.toMillis(),
         portion.toMillis());
+  }
+
+  /// @throws SqlError 0A000 if the destination is shown as encrypted, which a feed's files are not
+  static void requirePlain(Destination.Directory directory, DestinationPath to) {
+    if (directory.keyFile() != null) {
+      throw SqlError.unsupported("a feed to the encrypted destination \"%s\"".formatted(to.name()))
+          .withHint("A feed's files are plain text. Name a destination without a key.");
+    }
   }
 
   /// A feed must not add its files to a backup, or to anything else.

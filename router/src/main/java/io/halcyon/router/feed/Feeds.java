@@ -6,6 +6,7 @@ import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.tenant.FairSlots;
 import io.halcyon.core.tenant.Tenant;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.v1.FollowRequest;
 import io.halcyon.proto.v1.HistoryProtection;
@@ -139,9 +140,9 @@ public final class Feeds implements AutoCloseable {
     }
     Position position = Position.parse(request.getPosition());
     requireHistory(position.start());
-    long timestamp = position.cursor().resolved();
     try {
-      ChangefeedSchema schema = engine.schemaAt(timestamp);
+      // The position may have passed a catalog change of the next timestamp.
+      ChangefeedSchema schema = engine.schemaAt(position.schemaAt(Feed.VERSION));
       if (!Lists.any(position.sources(), source -> needsPrivilege(source, schema))) {
         throw new HalcyonException(
             new Failure.Invalid("the position follows no existing table or keys"));
@@ -150,13 +151,20 @@ public final class Feeds implements AutoCloseable {
     } catch (SqlError e) {
       throw new HalcyonException(refusal(e), e);
     }
-    return HistoryChange.newBuilder()
-        .setProtect(
-            HistoryProtection.newBuilder()
-                .setName(name)
-                .setTimestamp(timestamp)
-                .setFeedRole(caller.name()))
-        .build();
+    HistoryProtection.Builder protection =
+        HistoryProtection.newBuilder()
+            .setName(name)
+            .setTimestamp(position.neededFrom())
+            .setFeedRole(caller.name());
+    if (request.getFinishedExport()) {
+      RoleDescriptor owner = engine.catalog().role(caller.name());
+      protection.setExportRole(owner == null ? 0 : owner.id());
+    }
+    return HistoryChange.newBuilder().setProtect(protection).build();
+  }
+
+  boolean isFinalized() {
+    return Finalization.isDone(watches.cluster().getLevel());
   }
 
   /// @throws HalcyonException with `OutOfRange` if the start is not in this cluster's history
@@ -167,11 +175,12 @@ public final class Feeds implements AutoCloseable {
     }
   }
 
-  private static boolean needsPrivilege(Source source, ChangefeedSchema schema) {
+  private boolean needsPrivilege(Source source, ChangefeedSchema schema) {
     return !(source instanceof Source.Table table)
         || (!table.gone()
             && !table.implied()
-            && schema.catalog().find(table.id()) instanceof TableDescriptor);
+            && (table.withheld() ? engine.catalog() : schema.catalog()).find(table.id())
+                instanceof TableDescriptor);
   }
 
   private static Failure refusal(SqlError error) {

@@ -5,8 +5,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.proto.internal.v1.FeedPosition;
 import io.halcyon.proto.v1.FollowRequest;
+import io.halcyon.router.feed.Source.Backlog;
 import io.halcyon.router.watch.Cursor;
 import io.halcyon.router.watch.StreamStart;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -16,6 +18,7 @@ import java.util.Base64;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A change feed's sources and progress: everything that another router needs to resume it.
@@ -41,14 +44,12 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned, String 
     try {
       FeedPosition read = FeedPosition.parseFrom(Base64.getUrlDecoder().decode(text));
       List<Source> sources = new ArrayList<>();
-      read.getTablesList()
-          .forEach(table ->
-              sources.add(
-                  new Source.Table(
-                      table.getId(), table.getName(), table.getUnread(), table.getGone())));
-      read.getPrefixesList()
-          .forEach(prefix -> sources.add(new Source.Pairs(prefix.getKey(), prefix.getUnread())));
-      if (read.getTimestamp() > 0) {
+      read.getTablesList().forEach(table -> sources.add(Source.Table.of(table)));
+      read.getPrefixesList().forEach(prefix -> sources.add(Source.Pairs.of(prefix)));
+      if (read.getTimestamp() > 0
+          && sources.stream()
+              .mapToLong(source -> source.backlog().since())
+              .allMatch(since -> since == 0 || (since > 1 && since - 1 <= read.getTimestamp()))) {
         requireBounds(sources);
         return new Position(
             new Cursor(read.getTimestamp(), read.getKey()),
@@ -94,7 +95,7 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned, String 
     return prefixes.stream()
         .filter(
             prefix -> prefixes.stream().noneMatch(o -> !o.equals(prefix) && prefix.startsWith(o)))
-        .<Source>map(prefix -> new Source.Pairs(prefix, request.getInitialScan()))
+        .<Source>map(prefix -> new Source.Pairs(prefix, Backlog.of(request.getInitialScan())))
         .toList();
   }
 
@@ -110,9 +111,7 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned, String 
         pairs(request).stream().map(source -> ((Source.Pairs) source).key()).toList();
     if (!names.equals(request.getTablesList().stream().distinct().toList()) || !own.equals(asked)) {
       throw new HalcyonException(
-          new Failure.Invalid(
-              "the position is one of a feed of other tables or keys (tables: %s; prefixes: %d)"
-                  .formatted(names, own.size())));
+          new Failure.Invalid("the position is one of a feed of other tables or keys"));
     }
   }
 
@@ -131,7 +130,7 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned, String 
     List<Source> all = new ArrayList<>(sources);
     Source.Table former =
         tables().stream().filter(table -> table.name().equals(name)).findFirst().orElseThrow();
-    all.add(all.indexOf(former), new Source.Table(id, name, true, false));
+    all.add(all.indexOf(former), new Source.Table(id, name, Backlog.ALL, false));
     all.removeIf(source ->
         source instanceof Source.Table table && table.gone() && table.name().equals(name));
     return new Position(cursor, all, scanned, clusterId);
@@ -162,13 +161,52 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned, String 
 
   /// Returns the next source to scan; null if there is none.
   @Nullable Source unread() {
-    return sources.stream().filter(Source::unread).findFirst().orElse(null);
+    return sources.stream()
+        .filter(source -> source.unread() && !source.withheld())
+        .findFirst()
+        .orElse(null);
+  }
+
+  /// Returns whether exactly the changes up to the cursor's timestamp have been emitted.
+  boolean isResolved() {
+    return !isMidTimestamp() && sources.stream().noneMatch(Source::unread);
+  }
+
+  /// Returns the oldest timestamp whose history the feed still reads.
+  long neededFrom() {
+    return sources.stream()
+        .mapToLong(Position::readableAt)
+        .filter(timestamp -> timestamp > 0)
+        .reduce(cursor.resolved(), Math::min);
+  }
+
+  /// Returns the timestamp whose catalog must let the role read a source's {@link Backlog#since}.
+  static long readableAt(Source source) {
+    long since = source.backlog().since();
+    return source instanceof Source.Pairs && since > 0 ? since - 1 : since;
+  }
+
+  /// Returns this position after a catalog version, in which the role may read only some sources.
+  /// The keys of pairs sort before the version's, so their changes at its timestamp were emitted.
+  Position withholding(Predicate<Source> hidden, long at) {
+    List<Source> all =
+        Lists.map(
+            sources,
+            source -> {
+              Backlog backlog = source.backlog();
+              return source.with(
+                  !source.gone() && hidden.test(source)
+                      ? backlog
+                          .including(source instanceof Source.Pairs ? at : at - 1)
+                          .withheld(true)
+                      : backlog.withheld(false));
+            });
+    return new Position(cursor, all, scanned, clusterId);
   }
 
   /// Returns whether the sources are all tables that were dropped.
   boolean isAllGone() {
-    return sources.stream()
-        .allMatch(source -> source instanceof Source.Table table && table.gone());
+    return sources.stream().allMatch(Source::gone);
   }
 
   /// Returns whether only part of a timestamp's changes has been emitted.
@@ -192,14 +230,14 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned, String 
   }
 
   StreamStart start() {
-    return new StreamStart(cursor.resolved(), clusterId);
+    return new StreamStart(neededFrom(), clusterId);
   }
 
   /// Returns the position after scanning part of the first unscanned source.
   ///
   /// @param key the last key read; empty if the scan is complete
   Position scannedTo(Source source, ByteString key) {
-    return key.isEmpty() ? with(source, source.read(true)).scannedTo(key) : scannedTo(key);
+    return key.isEmpty() ? with(source, source.with(Backlog.NONE)).scannedTo(key) : scannedTo(key);
   }
 
   private Position scannedTo(ByteString key) {

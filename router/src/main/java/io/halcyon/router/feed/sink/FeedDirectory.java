@@ -107,8 +107,7 @@ public final class FeedDirectory implements FeedSink {
       JsonNode read = JSON.readTree(Files.readAllBytes(known));
       if (!read.path("follows").equals(JSON.readTree(follows))) {
         throw new SinkMismatchException(
-            "%s holds a feed of %s: use another directory for this feed"
-                .formatted(directory, read.path("follows")));
+            directory + " holds another feed: use another directory for this one");
       }
       position = read.path("position").asText();
       last = read.path("file").asLong();

@@ -72,8 +72,7 @@ final class KafkaPositions {
     JsonNode last = JSON.readTree(lastBefore(end, settings));
     if (!last.isMissingNode() && !last.path("follows").equals(JSON.readTree(follows))) {
       throw new SinkMismatchException(
-          "%s holds a feed of %s: use another topic for this feed"
-              .formatted(topic, last.path("follows")));
+          topic + " holds another feed: use another topic for this one");
     }
     return last.path("position").asText();
   }

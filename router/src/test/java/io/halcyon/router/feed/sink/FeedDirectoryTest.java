@@ -74,6 +74,7 @@ class FeedDirectoryTest {
           .hasMessageStartingWith("another process writes");
     }
     assertThatThrownBy(() -> FeedDirectory.open(directory, "{\"tables\":[\"u\"]}"))
-        .hasMessageContaining("holds a feed of {\"tables\":[\"t\"]}");
+        .hasMessageContaining("holds another feed")
+        .hasMessageNotContaining("\"t\"");
   }
 }

@@ -108,7 +108,8 @@ public final class DdlExecutor {
   /// Executes a statement.
   ///
   /// @param autocommit whether it runs in autocommit mode, and so may use several transactions
-  public DdlResult run(Statement statement, boolean autocommit) {
+  /// @param alone whether its transaction has no other statement
+  public DdlResult run(Statement statement, boolean autocommit, boolean alone) {
     DdlTransaction transaction = editor.transaction();
     CatalogSnapshot shared = transaction.temporary().overlaid();
     if (shared != null) {
@@ -123,7 +124,7 @@ public final class DdlExecutor {
     PartitionRules.validate(editor, before);
     boolean rewritesUsers = new FieldChanges(editor, before).propagate(statement);
     List<TableRewritePlan> plans = editor.rewritePlans();
-    plans.forEach(plan -> plan.assignStorageId(editor));
+    plans.forEach(plan -> plan.assignStorageId(editor, alone));
     transaction
         .tableModifier()
         .deferredConstraints()

@@ -2,6 +2,7 @@ package io.halcyon.sql.table;
 
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TableReplication;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.OutOfLineValues;
@@ -58,6 +59,25 @@ public final class ChangefeedRowDecoder {
   /// Returns the key prefix of the table's rows. No other key has this prefix.
   public byte[] prefix() {
     return rows.prefix().toBytes();
+  }
+
+  /// Returns whether the table's storage began as a copy of the rows of an earlier version.
+  public boolean isRebuildOf(ChangefeedRowDecoder earlier) {
+    TableReplication.Rebuild rebuild = table().replication().rebuild();
+    return rebuild != null && rebuild.from() == earlier.table().storage();
+  }
+
+  /// Returns whether it is such a copy, and the transaction that made it has written no row.
+  public boolean hasOnlyRowsOf(ChangefeedRowDecoder earlier) {
+    TableReplication.Rebuild rebuild = table().replication().rebuild();
+    return rebuild != null && rebuild.alone() && isRebuildOf(earlier);
+  }
+
+  /// Returns whether a rebuilt row has the same JSON as before, and the same key after the prefix.
+  public boolean isComparableTo(ChangefeedRowDecoder earlier) {
+    return !earlier.rows.hasOutdatedKeys()
+        && table().keyBlocks().equals(earlier.table().keyBlocks())
+        && columns().equals(earlier.columns());
   }
 
   /// The JSON of a row's primary key and of the whole row.

@@ -542,8 +542,14 @@ public record TableDescriptor(
     TableBuilder builder = new TableBuilder(this);
     builder.storage = newStorage;
     builder.copiedFrom = 0;
+    builder.replication = replication.withRebuild(null);
     builder.indexes = indexes.stream().map(index -> index.storedUnder(0)).toList();
     return builder.build();
+  }
+
+  /// Like {@link #stored}, for a rewrite that goes on under another storage id.
+  public TableDescriptor rewrittenInto(int newStorage) {
+    return stored(newStorage).withReplication(replication);
   }
 
   /// Returns the storage id under which its rows were written before any move copied them. It

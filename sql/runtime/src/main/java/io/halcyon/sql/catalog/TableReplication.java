@@ -14,13 +14,21 @@ import org.jspecify.annotations.Nullable;
 /// @param index the id of the index of {@link ReplicaIdentity#INDEX}, which may have been dropped;
 ///   otherwise 0
 /// @param unlogged whether the table is `UNLOGGED`, which only keeps it out of publications
+/// @param rebuild null unless the table's storage began as a copy of its rows
 public record TableReplication(
     ReplicaIdentity identity,
     int index,
     List<Membership> memberships,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unlogged) {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unlogged,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Rebuild rebuild) {
   public static final TableReplication DEFAULT =
-      new TableReplication(ReplicaIdentity.DEFAULT, 0, List.of(), false);
+      new TableReplication(ReplicaIdentity.DEFAULT, 0, List.of(), false, null);
+
+  /// Tells change feeds that a rewrite, such as that of `REINDEX`, has changed no row.
+  ///
+  /// @param from the storage id that the table had before the transaction
+  /// @param alone whether the statement was the only one of its transaction
+  public record Rebuild(int from, boolean alone) {}
 
   /// A row of `pg_publication_rel`.
   ///
@@ -69,19 +77,23 @@ public record TableReplication(
     Stream<Membership> others =
         memberships.stream().filter(each -> each.publication() != publication);
     return new TableReplication(
-        identity, index, Stream.concat(others, Stream.ofNullable(now)).toList(), unlogged);
+        identity, index, Stream.concat(others, Stream.ofNullable(now)).toList(), unlogged, rebuild);
   }
 
   public TableReplication identifiedBy(ReplicaIdentity newIdentity, int newIndex) {
-    return new TableReplication(newIdentity, newIndex, memberships, unlogged);
+    return new TableReplication(newIdentity, newIndex, memberships, unlogged, rebuild);
   }
 
   public TableReplication withUnlogged(boolean now) {
-    return new TableReplication(identity, index, memberships, now);
+    return new TableReplication(identity, index, memberships, now, rebuild);
+  }
+
+  public TableReplication withRebuild(@Nullable Rebuild now) {
+    return new TableReplication(identity, index, memberships, unlogged, now);
   }
 
   public TableReplication withoutMemberships() {
-    return new TableReplication(identity, index, List.of(), unlogged);
+    return new TableReplication(identity, index, List.of(), unlogged, rebuild);
   }
 
   /// @param change gets the id of a publication and the row filter for it
@@ -91,12 +103,17 @@ public record TableReplication(
         index,
         Lists.map(
             memberships, each -> each.respelled(sql -> change.apply(each.publication(), sql))),
-        unlogged);
+        unlogged,
+        rebuild);
   }
 
   TableReplication respelled(UnaryOperator<String> respelled) {
     return new TableReplication(
-        identity, index, Lists.map(memberships, each -> each.respelled(respelled)), unlogged);
+        identity,
+        index,
+        Lists.map(memberships, each -> each.respelled(respelled)),
+        unlogged,
+        rebuild);
   }
 
   /// Returns a copy with other ids for its index, its entries and their publications.
@@ -116,7 +133,8 @@ public record TableReplication(
                         each.columns(),
                         each.filter(),
                         each.filterColumns())),
-            unlogged)
+            unlogged,
+            null)
         .respelled(text -> RegclassIds.withRelations(text, ids));
   }
 

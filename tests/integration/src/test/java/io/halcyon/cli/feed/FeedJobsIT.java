@@ -4,6 +4,7 @@ import static io.halcyon.testkit.Jdbc.failsWith;
 import static io.halcyon.testkit.Jdbc.rows;
 import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.integration.ClusterStates;
@@ -45,6 +46,8 @@ class FeedJobsIT {
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
     files = directory;
+    Files.createDirectory(files.resolve("vault"));
+    Files.writeString(files.resolve("key"), "ab".repeat(32));
     cluster = Halcyon.cluster(1).shards(2).routerSettings(usual -> with(usual, directory)).start();
     sql = Jdbc.connect(cluster);
   }
@@ -58,7 +61,13 @@ class FeedJobsIT {
   private static RouterConfig with(RouterConfig config, Path directory) {
     SqlConfig usual = config.sql();
     return config
-        .withDestinations(DestinationsConfig.of(Map.of("files", directory.toString())))
+        .withDestinations(
+            new DestinationsConfig(
+                Map.of("files", directory.toString(), "vault", files.resolve("vault").toString()),
+                Map.of(),
+                Map.of("vault", files.resolve("key").toString()),
+                Map.of(),
+                Map.of()))
         .withSql(
             new SqlConfig(
                 usual.sessionsMax(),
@@ -215,18 +224,27 @@ class FeedJobsIT {
     insert("shared", 31, 40);
     FeedCommandIT.feed(cluster, command);
     awaitEachOnce("shared", 40);
-    failsWith(
-        "55000", () -> run(sql, statement.replace("with (", "with (before, until = 'now', ")));
+    String other = "create feed for keys 'k' to files 'shared' with (until = 'now')";
+    assertThatExceptionOfType(SQLException.class)
+        .isThrownBy(() -> run(sql, other))
+        .withMessageNotContaining("\"shared\"")
+        .extracting(SQLException::getSQLState)
+        .isEqualTo("55000");
   }
 
   @Test
-  void aFeedHasItsCreatorsPrivilegesForAsLongAsItRuns() throws Exception {
+  void aFeedWaitsWhileItsCreatorLacksAPrivilege() throws Exception {
     List<String> endings =
         List.of(
             "revoke select on p0 from r0",
             "revoke usage on destination files from r1",
             "alter table p2 enable row level security",
             "drop owned by r3; drop role r3; create role r3; grant select on p3 to r3; grant usage on destination files to r3");
+    List<String> remedies =
+        List.of(
+            "grant select on p0 to r0",
+            "grant usage on destination files to r1",
+            "alter table p2 disable row level security");
     for (int i = 0; i < endings.size(); i++) {
       String table = "p" + i;
       String statement = table(table);
@@ -244,10 +262,127 @@ class FeedJobsIT {
       run(sql, endings.get(i));
       insert(table, 6, 10);
 
-      await(job, "status, error_code", "failed,42501");
+      boolean waits = i < remedies.size();
+      await(job, "status, error is not null", waits ? "running,t" : "failed,t");
       assertThat(ids(table)).hasSize(5);
-      assertThat(isProtected(table)).isFalse();
+      assertThat(isProtected(table)).isTrue();
+      if (waits) {
+        run(sql, remedies.get(i));
+      } else {
+        job = start(sql, statement);
+      }
+      awaitEachOnce(table, 10);
+      cancel(job);
     }
+  }
+
+  /// Runs an export as a role, and returns the events that it has added to its folder.
+  private static List<String> export(String role, String sources, String folder)
+      throws SQLException, IOException {
+    int known = lines(folder).size();
+    try (Connection session = Jdbc.connect(cluster)) {
+      run(session, "set role " + role);
+      run(
+          session,
+          "create feed for %s to files '%s' with (before, until = 'now', %s)"
+              .formatted(sources, folder, QUICK));
+    }
+    return lines(folder).stream()
+        .skip(known)
+        .map(line -> line.replaceAll(",\"timestamp\".*|^\\{\"op\":|\"table\":\"\\w+\",|\"", ""))
+        .toList();
+  }
+
+  private static void runEach(String statements) throws SQLException {
+    for (String each : statements.split(";\\s*", -1)) {
+      run(sql, each);
+    }
+  }
+
+  @Test
+  void aFeedHasOnlyTheNetChangeOfATimeInWhichItsRoleCouldNotRead() throws Exception {
+    runEach(
+        """
+        create table gap (id int primary key, v text) partition by range (id);
+        create table gap_low partition of gap for values from (0) to (10000);
+        create table steady (id int primary key);
+        insert into gap select i, 'old' from generate_series(1, 2500) i;
+        create role relay; grant usage on destination files to relay;
+        grant select on gap, steady to relay; grant read on keys 'gap/' to relay\
+        """);
+    cluster.client().put("gap/a", "old");
+    String sources = "table gap, steady keys 'gap/'";
+    assertThat(export("relay", sources, "gap")).isEmpty();
+
+    runEach(
+        """
+        revoke select on gap from relay; revoke read on keys 'gap/' from relay;
+        insert into gap values (0, 'hidden'), (3000, 'hidden'), (3001, 'hidden');
+        update gap set v = 'hidden' where id in (2, 1500);
+        insert into steady values (1); delete from steady;
+        update gap set v = 'new' where id in (1500, 3000); delete from gap where id in (0, 2)\
+        """);
+    cluster.client().put("gap/a", "hidden");
+    cluster.client().put("gap/a", "new");
+    run(sql, "begin; delete from gap where id = 3001; grant select on gap to relay; commit");
+    runEach("grant read on keys 'gap/' to relay; delete from gap where id = 1");
+
+    assertThat(export("relay", sources, "gap"))
+        .containsExactly(
+            "insert,key:{id:1},after:{id:1}",
+            "delete,key:{id:1},before:{id:1}",
+            "delete,key:{id:2},before:{id:2,v:old}",
+            "update,key:{id:1500},after:{id:1500,v:new},before:{id:1500,v:old}",
+            "insert,key:{id:3000},after:{id:3000,v:new}",
+            "update,key:gap/a,after:new,before:old",
+            "delete,key:{id:1},before:{id:1,v:old}");
+
+    runEach(
+        """
+        drop table steady; create table steady (id int primary key); insert into steady values (7), (8);
+        delete from steady where id = 7; grant select on steady to relay\
+        """);
+    assertThat(export("relay", sources, "gap"))
+        .filteredOn(event -> event.contains("key:"))
+        .containsExactly("read,key:{id:8},after:{id:8}");
+
+    assertThat(isProtected("gap")).isTrue();
+    runEach("drop owned by relay; drop role relay");
+    Eventually.holds("the export's history is released", () -> !isProtected("gap"));
+  }
+
+  @Test
+  void aRebuildOfATableIsNoChange() throws Exception {
+    runEach(
+        """
+        create table small (id int primary key, v text); create index small_v on small (left(v, 1));
+        insert into small values (1, 'a'), (2, repeat('b', 2000000)), (3, 'c');
+        alter table small add w int default 5;
+        create table big (id int); insert into big select generate_series(1, 6000)\
+        """);
+    String sources = "table small, big";
+    assertThat(export("none", sources, "rebuilt")).isEmpty();
+
+    runEach(
+        """
+        reindex index concurrently small_v; reindex table big;
+        alter table small set (placement = spread); insert into small values (4, 'd')\
+        """);
+    run(
+        sql,
+        """
+        begin; delete from small where id = 1; reindex table small; reindex table big;
+        reindex table small; update small set v = 'e' where id = 3; commit
+        """);
+    assertThat(export("none", sources, "rebuilt"))
+        .containsExactly(
+            "insert,key:{id:4},after:{id:4,v:d,w:5}",
+            "delete,key:{id:1},before:{id:1,v:a,w:5}",
+            "update,key:{id:3},after:{id:3,v:e,w:5},before:{id:3,v:c,w:5}");
+
+    run(sql, "begin; truncate big; reindex table big; commit");
+    run(sql, "begin; reindex table small; truncate small; commit");
+    assertThat(export("none", sources, "rebuilt")).hasSize(2).allMatch(e -> e.startsWith("trunc"));
   }
 
   @Test
@@ -362,6 +497,7 @@ class FeedJobsIT {
             "table bad to files 'x' with (from = 'nonsense')", "22023",
             "table bad to files 'x' with (until = 'noon')", "22023")
         .forEach((rest, state) -> failsWith(state, () -> run(sql, "create feed for " + rest)));
+    failsWith("0A000", () -> run(sql, "create feed for table bad to vault 'x'"));
     assertThat(files.resolve("x")).doesNotExist();
   }
 }

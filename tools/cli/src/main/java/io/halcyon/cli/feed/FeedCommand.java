@@ -272,7 +272,10 @@ public final class FeedCommand implements Callable<Integer> {
     try (FeedSink kept = FeedDirectory.open(to, follows(spec));
         var protection =
             new SinkProtection(
-                client, to.toRealPath() + fingerprint(spec), terminal.err()::println);
+                client,
+                to.toRealPath() + fingerprint(spec),
+                until != null,
+                terminal.err()::println);
         Feed feed = client.feed(kept.position().isEmpty() ? spec : spec.from(kept.position()))) {
       FeedBatches.deliver(
           feed,
@@ -295,7 +298,8 @@ public final class FeedCommand implements Callable<Integer> {
                 new ParameterException(
                     spec.commandLine(), "--to takes a directory, or kafka://HOST:PORT/TOPIC"));
     try (var protection =
-        new SinkProtection(client, to + fingerprint(feed), terminal.err()::println)) {
+        new SinkProtection(
+            client, to + fingerprint(feed), until != null, terminal.err()::println)) {
       new RetryingDelivery(
               client,
               kafka.opener(follows(feed), kafkaSettings(), kafkaTimeout),

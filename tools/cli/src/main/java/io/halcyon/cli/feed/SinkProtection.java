@@ -15,46 +15,59 @@ import java.util.function.Consumer;
 final class SinkProtection implements AutoCloseable {
   private final HalcyonClient client;
   private final String name;
+  private final boolean export;
   private final Consumer<String> messages;
   private long dueNanos = SystemClock.INSTANCE.monotonicNanos();
-  private String unprotected = "";
+  private String position = "";
+  private boolean behind;
   private boolean ended;
 
+  /// @param export whether the feed has an end
   /// @param messages receives messages for the operator
-  SinkProtection(HalcyonClient client, String name, Consumer<String> messages) {
+  SinkProtection(HalcyonClient client, String name, boolean export, Consumer<String> messages) {
     this.client = client;
     this.name = name;
+    this.export = export;
     this.messages = messages;
   }
 
   /// Called after the sink has committed a batch.
   void committed(FeedBatch batch) {
-    unprotected = batch.position();
+    position = batch.position();
+    behind = true;
     ended = batch.ended();
     long now = SystemClock.INSTANCE.monotonicNanos();
     if (now - dueNanos >= 0) {
       dueNanos = now + FeedSink.PROTECTION_INTERVAL.toNanos();
-      move();
-    }
-  }
-
-  private void move() {
-    try {
-      if (ended) {
-        client.releaseFeed(name);
-      } else {
-        client.protectFeed(name, unprotected);
+      try {
+        move(false);
+      } catch (HalcyonException e) {
+        messages.accept("warning: the feed's position was not protected: " + e.failure().message());
       }
-      unprotected = "";
-    } catch (HalcyonException e) {
-      messages.accept("warning: the feed's position was not protected: " + e.failure().message());
     }
   }
 
+  private void move(boolean finished) {
+    if (ended) {
+      client.releaseFeed(name);
+    } else if (finished) {
+      client.protectFinishedExport(name, position);
+    } else {
+      client.protectFeed(name, position);
+    }
+    behind = false;
+  }
+
+  /// @throws HalcyonException if the next run might not find its history
   @Override
   public void close() {
-    if (!unprotected.isEmpty()) {
-      move();
+    if (behind || (export && !position.isEmpty())) {
+      try {
+        move(export);
+      } catch (HalcyonException e) {
+        messages.accept("the feed's last position was written, but not protected");
+        throw e;
+      }
     }
   }
 }

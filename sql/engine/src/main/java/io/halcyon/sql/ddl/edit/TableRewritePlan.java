@@ -6,6 +6,7 @@ import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableMove;
+import io.halcyon.sql.catalog.TableReplication.Rebuild;
 import io.halcyon.sql.ddl.expression.ImmutableExpressions;
 import io.halcyon.sql.ddl.expression.StoredCollations;
 import io.halcyon.sql.table.TableLayout;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Collects the row changes that one statement's actions require of a table. The actions change
 /// only the descriptor; the rows are processed afterwards, in a single pass.
@@ -23,6 +25,7 @@ public final class TableRewritePlan {
   private final Map<Integer, BoundExpression> values = new HashMap<>();
   private final Set<Integer> converted = new HashSet<>();
   private boolean rewrites;
+  private boolean changesRows;
   private StorageLocation target;
 
   /// @param before the table before the statement
@@ -50,6 +53,12 @@ public final class TableRewritePlan {
   /// Marks the table for a rewrite.
   public void markForRewrite() {
     rewrites = true;
+    changesRows = true;
+  }
+
+  /// Marks the table for a rewrite that keeps the values and primary keys of its rows.
+  public void markForRebuild() {
+    rewrites = true;
   }
 
   /// Plans to move the rows and index entries to other shards.
@@ -64,7 +73,9 @@ public final class TableRewritePlan {
   }
 
   /// Gives the table a new storage id if it is to be rewritten. Called after all actions.
-  public void assignStorageId(CatalogEditor editor) {
+  ///
+  /// @param alone whether the statement is the only one of its transaction
+  public void assignStorageId(CatalogEditor editor, boolean alone) {
     TableDescriptor table = editor.snapshot().table(before().id());
     rewrites |= table.hasKeyBlocks() != before().hasKeyBlocks();
     if (rewrites) {
@@ -74,8 +85,26 @@ public final class TableRewritePlan {
             table.withLastMove(
                 new TableMove(TableMove.Cause.STATEMENT, "requested by a statement", millis));
       }
-      editor.put(StoredCollations.refreshed(table).stored(editor.newStorageId(table, target)));
+      editor.put(
+          StoredCollations.refreshed(table)
+              .stored(editor.newStorageId(table, target))
+              .withReplication(table.replication().withRebuild(rebuild(editor, alone))));
     }
+  }
+
+  /// Returns null unless the new storage gets the rows of the committed one.
+  private @Nullable Rebuild rebuild(CatalogEditor editor, boolean alone) {
+    if (changesRows
+        || !values.isEmpty()
+        || !(editor.transaction().edit().base().find(before().id())
+            instanceof TableDescriptor committed)) {
+      return null;
+    }
+    Rebuild earlier = before().replication().rebuild();
+    return before().storage() == committed.storage()
+            || (earlier != null && earlier.from() == committed.storage())
+        ? new Rebuild(committed.storage(), alone)
+        : null;
   }
 
   /// @param catalog the catalog after the statement

@@ -126,7 +126,7 @@ public final class CreateIndexExecutor {
 
   /// The indexes of a partitioned table become valid only if its partitions come first.
   private void rewrite(TableDescriptor table) {
-    editor.rewritePlanFor(table).markForRewrite();
+    editor.rewritePlanFor(table).markForRebuild();
     for (IndexDescriptor index : InvalidIndexes.rebuildable(table, editor.snapshot())) {
       editor.put(
           editor

@@ -344,7 +344,7 @@ public final class RowLoad implements AutoCloseable {
     int number = StorageIdAllocator.allocateShadow(storage, before.location());
     TableDescriptor after =
         index == IndexDescriptor.PRIMARY
-            ? before.stored(number)
+            ? purpose == Purpose.REWRITE ? before.rewrittenInto(number) : before.stored(number)
             : before.changingIndex(index, filled -> filled.storedUnder(number));
     maySpread =
         purpose != Purpose.REWRITE

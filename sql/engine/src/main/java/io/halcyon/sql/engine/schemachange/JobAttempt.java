@@ -208,7 +208,8 @@ public final class JobAttempt implements AutoCloseable {
       SchemaChangeRunner runner = new SchemaChangeRunner(backfills, transaction, statement());
       BackfillPlan backfill =
           runner
-              .applyToCatalog(openSession(transaction::snapshot), true, positions(transaction))
+              .applyToCatalog(
+                  openSession(transaction::snapshot), true, true, positions(transaction))
               .backfill();
       return backfill != null && runner.isOnline(backfill)
           ? new DryRun(
@@ -349,7 +350,8 @@ public final class JobAttempt implements AutoCloseable {
       CatalogSnapshot before = transaction.snapshot();
       SessionContext session = openSession(transaction::snapshot);
       SchemaChangeRunner runner = new SchemaChangeRunner(backfills, transaction, statement());
-      DdlExecutor.DdlResult changed = runner.applyToCatalog(session, true, positions(transaction));
+      DdlExecutor.DdlResult changed =
+          runner.applyToCatalog(session, true, true, positions(transaction));
       BackfillPlan backfill = changed.backfill();
       if (dryRun != null && backfill != null && !backfill.digest(before).equals(dryRun.digest())) {
         throw new Outdated("its names now resolve to different objects");

@@ -97,9 +97,10 @@ public record SchemaChangeRunner(
 
   /// Applies the statement to the transaction's catalog.
   ///
+  /// @param alone whether the transaction has no other statement
   /// @param positions supplies the storage ids of new sequences
   public DdlExecutor.DdlResult applyToCatalog(
-      SessionContext session, boolean implicit, IntSupplier positions) {
+      SessionContext session, boolean implicit, boolean alone, IntSupplier positions) {
     WriteAccess.require(transaction, statement);
     transaction.catalog().beginDdl();
     transaction.storage().markBulk();
@@ -107,7 +108,7 @@ public record SchemaChangeRunner(
     alters(id -> Lists.any(subtree(id), each -> !each.equals(before.find(each.id()))), _ -> true);
     DdlExecutor.DdlResult result =
         new DdlExecutor(transaction, session, transaction.engineStorage(), positions)
-            .run(statement, implicit);
+            .run(statement, implicit, alone);
     transaction.catalog().releaseIds();
     BackfillPlan plan = result.backfill();
     return new DdlExecutor.DdlResult(

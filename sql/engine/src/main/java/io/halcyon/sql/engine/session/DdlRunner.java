@@ -66,6 +66,7 @@ record DdlRunner(
                     runner.applyToCatalog(
                         context,
                         current.options().isImplicit(),
+                        current.options().isAutocommit(),
                         () ->
                             transaction
                                 .ids()

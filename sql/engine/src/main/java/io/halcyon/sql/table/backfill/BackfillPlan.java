@@ -84,6 +84,7 @@ public record BackfillPlan(TableLayout before, CatalogSnapshot catalog, @Nullabl
         && old.stored(after().storage())
             .withPlacement(after().placement())
             .withLastMove(after().lastMove())
+            .withReplication(old.replication().withRebuild(after().replication().rebuild()))
             .unversioned()
             .equals(after().unversioned());
   }
@@ -333,7 +334,7 @@ public record BackfillPlan(TableLayout before, CatalogSnapshot catalog, @Nullabl
   /// Returns the table with its new entries under the given shadow storage ids.
   public TableDescriptor storedUnder(List<Integer> shadowIds) {
     if (rewrite != null) {
-      TableDescriptor stored = after().stored(shadowIds.getFirst());
+      TableDescriptor stored = after().rewrittenInto(shadowIds.getFirst());
       return copies() ? stored.copyOf(before.table()) : stored;
     }
     TableDescriptor table = after();

@@ -151,7 +151,7 @@ class IncrementalCatalogPropertyTest {
         numberFrom(firstIds.computeIfAbsent(sql, _ -> nextId += 100));
         transaction.ids().discardPreallocated();
         DdlExecutor ddl = new DdlExecutor(transaction, session, storage);
-        if (!succeeds(() -> ddl.run(Parser.parse(sql).getFirst(), true))) {
+        if (!succeeds(() -> ddl.run(Parser.parse(sql).getFirst(), true, true))) {
           return null;
         }
       }
