@@ -222,10 +222,16 @@ public final class Routines {
     return ids;
   }
 
-  /// DML must not wait for a table's references to be recorded, so until then it judges by name.
-  private List<FunctionDescriptor> calledIn(
-      TableDescriptor table, StoredText.Slot slot, String sql) {
-    RecordedReferences recorded = catalog.references().current(table.id());
+  /// Returns the functions that a view may call itself.
+  public List<FunctionDescriptor> calledIn(ViewDescriptor view) {
+    return StoredTexts.of(view).stream()
+        .flatMap(text -> calledIn(view, text.slot(), text.sql()).stream())
+        .toList();
+  }
+
+  /// DML must not wait for an object's references to be recorded, so until then it judges by name.
+  private List<FunctionDescriptor> calledIn(Descriptor owner, StoredText.Slot slot, String sql) {
+    RecordedReferences recorded = catalog.references().current(owner.id());
     if (recorded != null) {
       return calledThrough(recorded.in(slot));
     }

@@ -15,7 +15,6 @@ import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.printer.Spelling;
-import io.halcyon.sql.reference.ReferenceRecorder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -90,7 +89,7 @@ record PresentAccess(CatalogSnapshot past, CatalogSnapshot present, PrivilegeChe
             });
     return read.size() > 1
         || Lists.any(
-            past.routines().calledThrough(ReferenceRecorder.complete(past).references().of(view)),
+            past.routines().calledIn(view),
             function -> past.routines().of(function.id()).reach() != FunctionDescriptor.Reach.NONE);
   }
 
