@@ -50,6 +50,14 @@ class SqlCommandIT {
   }
 
   @Test
+  void theCommitOfAFailedTransactionIsARollbackAsInPsql() {
+    Run run = piped("BEGIN;\nSELECT 1 / 0;\nCOMMIT;\n", "--keep-going");
+
+    assertThat(run.out()).isEqualTo("BEGIN\nROLLBACK\n");
+    assertThat(run.err()).contains("22012").doesNotContain("25P02");
+  }
+
+  @Test
   void rowsArePrintedAsPsqlDoes() {
     Run run =
         sql(
