@@ -9,6 +9,8 @@ import io.halcyon.testkit.Jdbc;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,6 +26,7 @@ import org.springframework.dao.TransientDataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.jdbc.support.SQLExceptionTranslator;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /// Spring takes all of SQLSTATE class 40 for a lock failure, which applications retry. `@Retryable`
@@ -35,8 +38,9 @@ class SpringRetryIT {
 
   private final DriverManagerDataSource source = new DriverManagerDataSource();
   private final JdbcTemplate jdbc = new JdbcTemplate(source);
-  private final TransactionTemplate transactions =
-      new TransactionTemplate(new JdbcTransactionManager(source));
+  private final JdbcTransactionManager manager = new JdbcTransactionManager(source);
+  private final TransactionTemplate transactions = new TransactionTemplate(manager);
+  private final List<SQLException> errorsOfManager = new ArrayList<>();
   private final RetryTemplate retries =
       new RetryTemplate(
           RetryPolicy.builder()
@@ -54,6 +58,11 @@ class SpringRetryIT {
   @BeforeEach
   void connect() {
     source.setUrl(Jdbc.url(cluster));
+    SQLExceptionTranslator usual = manager.getExceptionTranslator();
+    manager.setExceptionTranslator((task, sql, error) -> {
+      errorsOfManager.add(error);
+      return usual.translate(task, sql, error);
+    });
   }
 
   @AfterAll
@@ -93,16 +102,11 @@ class SpringRetryIT {
 
     assertThatThrownBy(() -> pay("ann", loseTheNode))
         .cause()
-        .isInstanceOf(DataAccessResourceFailureException.class)
-        .cause()
-        .isInstanceOfSatisfying(
-            SQLException.class,
-            e -> {
-              assertThat(e.getSQLState()).isEqualTo("08007");
-              assertThat(e.getMessage()).startsWith("FATAL");
-              // The driver's own error for the end of the connection.
-              assertThat(e.getNextException().getSQLState()).isEqualTo("08006");
-            });
+        .isInstanceOf(DataAccessResourceFailureException.class);
+    // Spring then tries to roll back, and finds the connection closed.
+    assertThat(errorsOfManager.stream().map(SQLException::getSQLState))
+        .containsExactly("08007", "08003");
+    assertThat(errorsOfManager.getFirst().getMessage()).startsWith("FATAL");
     assertThat(attempts).hasValue(1);
     assertThat(payoutsTo("ann")).isLessThanOrEqualTo(1);
   }
