@@ -67,7 +67,7 @@ class SavedRowsTest {
     assertThat(
             copy.run(
                 """
-                select relowner::regrole, has_column_privilege('bob', oid, 'a', 'select'),
+                select pg_get_userbyid(relowner), has_column_privilege('bob', oid, 'a', 'select'),
                   has_column_privilege('bob', oid, 'b', 'select'), has_schema_privilege('bob', 'public', 'create'),
                   has_table_privilege('bob', 's.later', 'insert'), has_table_privilege('bob', 's.later', 'delete')
                 from pg_class where relname = 't'

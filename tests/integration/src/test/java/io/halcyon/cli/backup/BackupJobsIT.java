@@ -184,19 +184,19 @@ class BackupJobsIT {
   void aBackupOfOneDatabaseRevealsNothingOfTheOthers() throws Exception {
     cluster.sql(
         "CREATE DATABASE acme",
-        "CREATE DATABASE hidden_database",
+        "CREATE DATABASE secret_database",
         "CREATE USER rival PASSWORD 'p'",
-        "ALTER ROLE rival SET app.token = 'hidden setting'",
-        "ALTER DATABASE halcyon SET app.token = 'hidden in the first'");
+        "ALTER ROLE rival SET app.token = 'secret setting'",
+        "ALTER DATABASE halcyon SET app.token = 'secret in the first'");
     cluster.sqlIn("acme", "CREATE TABLE own AS SELECT 1 AS n", "ALTER TABLE own OWNER TO rival");
     cluster.sqlIn(
-        "hidden_database",
-        "CREATE FUNCTION f() RETURNS text RETURN 'hidden body'",
-        "CREATE SUBSCRIPTION s CONNECTION 'host=127.0.0.1 port=%s password=hidden' PUBLICATION p WITH (connect = false)"
+        "secret_database",
+        "CREATE FUNCTION f() RETURNS text RETURN 'secret body'",
+        "CREATE SUBSCRIPTION s CONNECTION 'host=127.0.0.1 port=%s password=secret' PUBLICATION p WITH (connect = false)"
             .formatted(cluster.embedded().routerPostgresAddress().replaceAll(".*:", "")));
 
     cluster.sql("BACKUP DATABASE acme TO vault 'acme/full'");
-    cluster.sqlIn("hidden_database", "CREATE TABLE hidden_table ()");
+    cluster.sqlIn("secret_database", "CREATE TABLE secret_table ()");
     cluster.sql("BACKUP DATABASE acme TO vault 'acme/next' WITH (incremental_from = 'acme/full')");
 
     var stored = new StringBuilder();
@@ -208,9 +208,9 @@ class BackupJobsIT {
       }
     }
     cluster.sqlIn(
-        "hidden_database", "ALTER SUBSCRIPTION s SET (slot_name = NONE)", "DROP SUBSCRIPTION s");
+        "secret_database", "ALTER SUBSCRIPTION s SET (slot_name = NONE)", "DROP SUBSCRIPTION s");
     cluster.sql(
-        "DROP DATABASE hidden_database",
+        "DROP DATABASE secret_database",
         "DROP DATABASE acme",
         "ALTER DATABASE halcyon RESET ALL",
         "RESTORE FROM vault 'acme/next'");
@@ -218,7 +218,7 @@ class BackupJobsIT {
         cluster.sqlIn("acme", "SELECT tableowner FROM pg_tables WHERE tablename = 'own'");
     cluster.sql("DROP DATABASE acme", "DROP ROLE rival");
 
-    assertThat(stored.toString()).contains("rival").doesNotContain("hidden", "SCRAM", "\"big\"");
+    assertThat(stored.toString()).contains("rival").doesNotContain("secret", "SCRAM", "\"big\"");
     assertThat(owner).isEqualTo("rival");
     assertThat(BackupCommands.halcyon("backup", "try", vault.resolve("acme/next").toString()).out())
         .contains("1 rows in 1 tables of 2 databases");
