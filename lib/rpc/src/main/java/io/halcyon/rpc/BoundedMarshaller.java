@@ -14,10 +14,11 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Decodes a request of a {@link BoundedCall} only if the call admits its {@link MessageElements}.
 /// Otherwise the call ends, and drops the empty message that stands in for the request. Stateless.
-final class BoundedMarshaller<Q> implements MethodDescriptor.Marshaller<Q> {
+final class BoundedMarshaller<Q> implements PrototypeMarshaller<Q> {
   private final PrototypeMarshaller<Q> plain;
   private final Message empty;
 
@@ -49,6 +50,16 @@ final class BoundedMarshaller<Q> implements MethodDescriptor.Marshaller<Q> {
           method.getServerCallHandler());
     }
     return method;
+  }
+
+  @Override
+  public Class<Q> getMessageClass() {
+    return plain.getMessageClass();
+  }
+
+  @Override
+  public @Nullable Q getMessagePrototype() {
+    return plain.getMessagePrototype();
   }
 
   @Override
