@@ -11,7 +11,6 @@ import io.halcyon.sql.auth.privilege.KeyAccess;
 import io.halcyon.sql.auth.privilege.KeyPrivileges;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -33,11 +32,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks that a change feed's caller may read its sources. Thread-safe; blocks.
 ///
+/// @param role the id of the role that opened the feed, which a later one of its name does not have
 /// @param job null for a client's feed. A job has its role's privileges even without TLS
 record ChangefeedPrivileges(
     Access access,
     DistributedSqlEngine engine,
     Caller caller,
+    int role,
     FeedJobSpec.@Nullable Definition job) {
   /// Checks the current privileges, whatever past timestamp the feed is at. For a table that has
   /// since been dropped, the privileges at that timestamp apply.
@@ -74,7 +75,7 @@ record ChangefeedPrivileges(
       // The feed shows only its definition.
       requireConnect(then.databaseOf(dropped), now, then);
     } else if (!checker(now).isSuperuser()) {
-      requireReadable(table, then, checkerAsOf(then, now));
+      requireReadable(table, then, PrivilegeChecker.ofRole(then, role));
     }
   }
 
@@ -95,7 +96,7 @@ record ChangefeedPrivileges(
   private void requireConnect(int database, CatalogSnapshot now, CatalogSnapshot then) {
     PrivilegeChecker present = checker(now);
     if (!present.isSuperuser()) {
-      (now.find(database) == null ? checkerAsOf(then, now) : present)
+      (now.find(database) == null ? PrivilegeChecker.ofRole(then, role) : present)
           .require(Privilege.CONNECT, database);
     }
   }
@@ -149,7 +150,7 @@ record ChangefeedPrivileges(
     if (readsAllHistory()) {
       return _ -> false;
     }
-    PrivilegeChecker checker = checkerAsOf(then, engine.catalog());
+    PrivilegeChecker checker = PrivilegeChecker.ofRole(then, role);
     Set<Integer> requested = new HashSet<>();
     Set<Integer> partitions = new HashSet<>();
     for (Source.Table source : position.tables()) {
@@ -248,25 +249,11 @@ record ChangefeedPrivileges(
   }
 
   private PrivilegeChecker checker(CatalogSnapshot catalog) {
-    if (job == null) {
-      return PrivilegeChecker.of(catalog, caller.name());
-    }
-    if (!(catalog.find(job.role()) instanceof RoleDescriptor role)) {
+    if (job != null && catalog.find(role) == null) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE, "the role that created the feed does not exist");
     }
-    return PrivilegeChecker.of(catalog, role.name());
-  }
-
-  /// The role may have had another name then, or its name another role. Before it existed, it had
-  /// only what `PUBLIC` had.
-  private PrivilegeChecker checkerAsOf(CatalogSnapshot then, CatalogSnapshot now) {
-    RoleDescriptor current = checker(now).role();
-    return PrivilegeChecker.of(
-        then,
-        current != null && then.find(current.id()) instanceof RoleDescriptor role
-            ? role.name()
-            : "");
+    return PrivilegeChecker.ofRole(catalog, role);
   }
 
   /// Runs a check and records its result in the audit log.

@@ -110,7 +110,10 @@ public final class Feeds implements AutoCloseable {
               var _ = CurrentTenant.enter(tenant)) {
             running.run(
                 new Feed(
-                    this, request, sink, new ChangefeedPrivileges(access, engine, caller, null)));
+                    this,
+                    request,
+                    sink,
+                    new ChangefeedPrivileges(access, engine, caller, tenant.role(), null)));
           } catch (ClientGone gone) {
             // There is no client left to report to.
           } catch (SqlError e) {
@@ -147,7 +150,8 @@ public final class Feeds implements AutoCloseable {
         throw new HalcyonException(
             new Failure.Invalid("the position follows no existing table or keys"));
       }
-      new ChangefeedPrivileges(access, engine, caller, null).require(position, schema);
+      new ChangefeedPrivileges(access, engine, caller, access.guard(caller).tenant().role(), null)
+          .require(position, schema);
     } catch (SqlError e) {
       throw new HalcyonException(refusal(e), e);
     }
@@ -207,7 +211,7 @@ public final class Feeds implements AutoCloseable {
         engine.catalog().find(job.role()) instanceof RoleDescriptor role
             ? new Caller(role.name(), true, "", Protocol.JOB)
             : new Caller("", false, "", Protocol.JOB);
-    return new ChangefeedPrivileges(access, engine, creator, job);
+    return new ChangefeedPrivileges(access, engine, creator, job.role(), job);
   }
 
   AuditTrail trail() {

@@ -144,6 +144,20 @@ class KeyPrivilegesIT {
   }
 
   @Test
+  void theFeedOfADroppedRoleDoesNotPassToANewOneOfItsName() throws IOException {
+    sql.update("CREATE USER heir PASSWORD 'h'; GRANT READ ON KEYS 'will/' TO heir");
+    try (HalcyonClient heir = as("heir", "h");
+        Feed feed = heir.feed(FeedSpec.keys("will/"))) {
+      assertThat(feed.next()).isPresent();
+
+      sql.update(
+          "DROP OWNED BY heir; DROP ROLE heir; CREATE USER heir PASSWORD 'other'; GRANT READ ON KEYS 'will/' TO heir");
+
+      denied("READ ON KEYS 'will/'", () -> untilRefused(() -> feed.next().orElseThrow()));
+    }
+  }
+
+  @Test
   void aRoleStoresNoMoreThanItsLimitUnderItsPrefixes() throws IOException {
     sql.update("CREATE ROLE team");
     sql.update("GRANT READ, WRITE ON KEYS 'team/', 'team/a' TO team");
