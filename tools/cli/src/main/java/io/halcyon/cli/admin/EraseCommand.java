@@ -8,9 +8,12 @@ import io.halcyon.cli.output.Terminal;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.proto.v1.BackupRecord;
 import io.halcyon.proto.v1.EraseRequest;
 import io.halcyon.proto.v1.ErasureResult;
+import io.halcyon.proto.v1.RouterList;
+import io.halcyon.proto.v1.RouterStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,6 +97,7 @@ final class EraseCommand implements Callable<Integer> {
             .setWaitMillis(TimeUnit.MILLISECONDS.convert(wait))
             .build();
     try (var admin = options.connect()) {
+      requireViewChoices(admin.clusterWithRouters().getRouters());
       ErasureResult result =
           admin
               .history()
@@ -111,6 +115,18 @@ final class EraseCommand implements Callable<Integer> {
       terminal.err().println("error: " + ControlCharacters.oneLine(why));
       terminal.err().println("Deleted data may still be on disk. Run the command again.");
       return 1;
+    }
+  }
+
+  /// Any router may get the request, and one of the previous release ignores which views it names.
+  static void requireViewChoices(RouterList routers) {
+    for (RouterStatus router : routers.getRoutersList()) {
+      if (!Finalization.isDone(router.getNewestLevel())) {
+        throw new HalcyonException(
+            new Failure.Unsupported(
+                "the router %s would refresh every materialized view; upgrade it first"
+                    .formatted(router.getAddress())));
+      }
     }
   }
 
