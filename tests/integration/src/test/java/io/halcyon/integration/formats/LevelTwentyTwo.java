@@ -74,7 +74,7 @@ final class LevelTwentyTwo {
     assertThat(
             cluster.query(
                 """
-                SELECT concat_ws(' ', kind, target, status) FROM halcyon_jobs WHERE target ^@ 'vault'
+                SELECT concat_ws(' ', kind, target, status) FROM halcyon_jobs WHERE target IN ('vault/feed', 'vault/backup')
                 UNION ALL SELECT concat_ws(' ', grantee, destination, pg_has_role(grantee, 'pg_start_backup', 'usage'))
                 FROM halcyon_destination_privileges
                 """))

@@ -67,10 +67,10 @@ class RecordedFormatIT {
     readAndWrite(level);
   }
 
-  /// The cluster versions of 0.2.0, 0.3.0 and 0.4.0.
+  /// The cluster versions of 0.2.0, 0.3.0, 0.4.0 and this release.
   @Tag("slow")
   @ParameterizedTest
-  @ValueSource(ints = {15, 17, 21})
+  @ValueSource(ints = {15, 17, 21, 23})
   void dataOfAnotherReleaseIsReadAndWritten(int level) throws IOException {
     readAndWrite(level);
   }
@@ -170,6 +170,9 @@ class RecordedFormatIT {
           }
           return level >= version || completes;
         };
+    if (has.test(23, () -> LevelTwentyThree.write(sql))) {
+      LevelTwentyThree.read(sql);
+    }
     if (level >= 22) {
       LevelTwentyTwo.readJobs(sql);
     }
@@ -257,6 +260,7 @@ class RecordedFormatIT {
       cluster.startRouter();
       cluster.awaitReady(PATIENCE);
       write(cluster);
+      LevelTwentyThree.writeJobs(cluster.client().sql());
       LevelTwentyTwo.writeJobs(cluster.client().sql());
       cluster.node(1).kill();
     }
@@ -308,6 +312,7 @@ class RecordedFormatIT {
     LevelTwenty.write(sql);
     LevelTwentyOne.write(sql);
     LevelTwentyTwo.write(sql);
+    LevelTwentyThree.write(sql);
     LevelSixteen.write(sql);
   }
 

@@ -1,0 +1,38 @@
+package io.halcyon.integration.formats;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.client.SqlClient;
+import io.halcyon.client.SqlOptions;
+
+/// The formats that cluster version 23 has added.
+final class LevelTwentyThree {
+  private static final SqlOptions DATABASE = SqlOptions.DEFAULT.in("twenty_three");
+
+  private LevelTwentyThree() {}
+
+  /// Leaves a rebuilt table, a schema change with its role's id, and a system setting.
+  static void write(SqlClient cluster) {
+    cluster.update("ALTER SYSTEM SET log_min_duration_statement = 2300000");
+    cluster.update("CREATE DATABASE twenty_three");
+    SqlClient sql = cluster.with(DATABASE);
+    sql.update("CREATE TABLE t (n int PRIMARY KEY, m int); INSERT INTO t VALUES (1, 2), (2, 3)");
+    sql.update("CREATE INDEX ON t (m)");
+    sql.update("REINDEX TABLE t");
+  }
+
+  /// Leaves the protection of a finished export. The router must have the destination `vault`.
+  static void writeJobs(SqlClient cluster) {
+    cluster.with(DATABASE).query("CREATE FEED FOR TABLE t TO vault 'export' WITH (until = 'now')");
+  }
+
+  static void read(SqlClient cluster) {
+    SqlClient sql = cluster.with(DATABASE);
+    assertThat(sql.query("SELECT n FROM t WHERE m = 3").getFirst().getInt(0)).isEqualTo(2);
+    assertThat(
+            sql.query("SELECT setting FROM pg_settings WHERE name = 'log_min_duration_statement'")
+                .getFirst()
+                .getString(0))
+        .isEqualTo("2300000");
+  }
+}
