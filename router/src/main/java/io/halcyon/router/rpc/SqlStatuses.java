@@ -10,7 +10,7 @@ import io.halcyon.proto.v1.SqlErrorDetail;
 /// Converts the SQL error of a unary call to a gRPC status with trailers. Stateless.
 ///
 /// Proxies such as Istio retry `UNAVAILABLE` and `CANCELLED` by default. A call gets neither if it
-/// may have committed, or if somebody has stopped it.
+/// may have committed, or if it has been stopped.
 final class SqlStatuses {
   private static final Metadata.Key<String> SQLSTATE =
       Metadata.Key.of("halcyon-sqlstate", Metadata.ASCII_STRING_MARSHALLER);

@@ -3,6 +3,7 @@ package io.halcyon.core.file;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 
 /// Closes existing directories to other users. New files are closed by the umask of the `halcyon`
@@ -17,7 +18,8 @@ public final class PrivateFiles {
 
   /// Takes all permissions on a directory from others. Its group keeps its own and the setgid bit,
   /// on which volumes with an `fsGroup` rely. Only root may change such a volume's top, so its
-  /// entries are closed instead. A sticky directory, such as `/tmp`, is everybody's and stays.
+  /// entries are closed instead. A sticky directory, such as `/tmp`, belongs to all users, and
+  /// stays.
   ///
   /// @return false if the directory's content may still be open
   public static boolean closeToOthers(Path directory) throws IOException {
@@ -32,7 +34,9 @@ public final class PrivateFiles {
     }
     boolean closed = true;
     for (Path entry : StrictFiles.list(directory)) {
-      closed &= Files.isSymbolicLink(entry) || tryClose(entry);
+      closed &=
+          (Boolean) Files.getAttribute(entry, "isSymbolicLink", LinkOption.NOFOLLOW_LINKS)
+              || tryClose(entry);
     }
     return closed;
   }

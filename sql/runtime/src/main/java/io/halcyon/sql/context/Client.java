@@ -16,7 +16,7 @@ public interface Client {
   /// transaction, so that nothing but its rows is lost if it is cancelled.
   default void cancellable(boolean cancellable) {}
 
-  /// Returns false if nobody will read further rows. A query without effects then ends early.
+  /// Returns false if no client will read further rows. A query without effects then ends early.
   default boolean wantsRows() {
     return true;
   }
