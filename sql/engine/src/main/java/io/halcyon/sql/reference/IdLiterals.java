@@ -1,5 +1,6 @@
 package io.halcyon.sql.reference;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.TypeName;
@@ -70,6 +71,11 @@ record IdLiterals(CatalogSnapshot catalog, ReferenceCollector bound, boolean isE
     }
     SqlType type = meanings.getFirst().type();
     Object value = Objects.requireNonNull(meanings.getFirst().value());
+    if (type.name().equals("regrole") && Types.namesObjects(type) && !at.stored()) {
+      throw new SqlError(
+              SqlState.FEATURE_NOT_SUPPORTED, "constant of the type regrole cannot be used here")
+          .withHint("To look the name up at each use, write 'name'::text::regrole.");
+    }
     if (type.isAlterable() && Types.containsObjectNames(type) && !at.stored()) {
       throw SqlError.unsupported(
               "storing a literal of %s, which has names of objects".formatted(type.displayName()))

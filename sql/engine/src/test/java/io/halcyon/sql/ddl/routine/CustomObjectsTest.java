@@ -207,6 +207,24 @@ class CustomObjectsTest {
   }
 
   @Test
+  void storedSqlNamesARoleOnlyAsTextWhichItLooksUpAtEachUse() {
+    sql.run("create role somebody; create table t (o regrole)");
+
+    for (String definition :
+        List.of(
+            "create view v as select %s",
+            "create materialized view m as select %s",
+            "create policy p on t using (o = %s)",
+            "create function f() returns regrole return %s")) {
+      assertThat(sql.sqlState(definition.formatted("'somebody'::regrole")))
+          .as(definition)
+          .isEqualTo("0A000");
+      sql.run(definition.formatted("'somebody'::text::regrole"));
+    }
+    assertThat(sql.run("select *, f() from v, m")).containsExactly("somebody,somebody,somebody");
+  }
+
+  @Test
   void aFeedNamesObjects() {
     sql.run(
         """
