@@ -257,7 +257,21 @@ public final class TableLayout {
     String text = column.defaultOrDomains();
     return text == null
         ? null
-        : expressions.assigned(parse(text), column.name(), column.sqlType(), column.modifier());
+        : inDefault(
+            expressions.assigned(parse(text), column.name(), column.sqlType(), column.modifier()));
+  }
+
+  private static BoundExpression inDefault(BoundExpression value) {
+    BoundExpression marked = BoundTrees.replaceChildren(value, TableLayout::inDefault);
+    return marked instanceof BoundExpression.Call call
+        ? new BoundExpression.Call(
+            call.at(),
+            call.function().inDefault(),
+            call.type(),
+            call.modifier(),
+            call.arguments(),
+            call.variadicArray())
+        : marked;
   }
 
   /// Parses an expression that the catalog stores as text.

@@ -86,8 +86,7 @@ final class PrivilegedStatements {
       case 0, 1 -> List.of(ask("select " + ofSequence()));
       case 2 -> List.of(ask(withUnreadQueries()));
       case 3 -> List.of(run(withoutData()), "drop table if exists shape");
-      // Here INSERT on a table includes lastval() of its sequences, so that is forgotten.
-      case 4 -> List.of(run(write()), "discard sequences");
+      case 4 -> List.of(run(write()));
       default -> List.of(ask("select " + inquiry()));
     };
   }

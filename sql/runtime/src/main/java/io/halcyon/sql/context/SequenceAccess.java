@@ -11,13 +11,15 @@ public interface SequenceAccess {
   record SequencePosition(long last, boolean called) {}
 
   /// Allocates the next values of a sequence, at least one.
-  long[] nextValues(long sequence, int count);
+  ///
+  /// @param inDefault whether the call is part of a column's default, here and below
+  long[] nextValues(long sequence, int count, boolean inDefault);
 
   /// Returns the value that the session last obtained from a sequence (`currval`).
-  long currentValue(long sequence);
+  long currentValue(long sequence, boolean inDefault);
 
   /// Returns the value that the session last obtained from any sequence (`lastval`).
-  long lastValue();
+  long lastValue(boolean inDefault);
 
   /// Sets a sequence (`setval`).
   ///
@@ -37,17 +39,17 @@ public interface SequenceAccess {
   SequenceAccess NONE =
       new SequenceAccess() {
         @Override
-        public long[] nextValues(long sequence, int count) {
+        public long[] nextValues(long sequence, int count, boolean inDefault) {
           throw SqlError.unsupported("a sequence outside of a session");
         }
 
         @Override
-        public long currentValue(long sequence) {
+        public long currentValue(long sequence, boolean inDefault) {
           throw SqlError.unsupported("a sequence outside of a session");
         }
 
         @Override
-        public long lastValue() {
+        public long lastValue(boolean inDefault) {
           throw SqlError.unsupported("a sequence outside of a session");
         }
 

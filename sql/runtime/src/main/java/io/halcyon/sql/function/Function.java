@@ -47,6 +47,9 @@ public record Function(
   /// The `implementation` of all user-defined functions, which the session executes.
   public static final String OF_USERS = "user";
 
+  /// The suffix of an `implementation` that {@link #inDefault} has chosen.
+  public static final String IN_DEFAULT = "_in_default";
+
   /// Returns a function that SQL cannot name. The binder lowers other syntax to such functions.
   ///
   /// @param strict whether the result is NULL if any argument is
@@ -160,6 +163,31 @@ public record Function(
         directArguments,
         steps,
         true);
+  }
+
+  /// Returns the function as a column's default calls it. Those that use a sequence then have
+  /// kernels of their own, which need fewer privileges.
+  public Function inDefault() {
+    if (!List.of("nextval_oid", "currval_oid", "lastval").contains(implementation)) {
+      return this;
+    }
+    return new Function(
+        id,
+        name,
+        kind,
+        implementation + IN_DEFAULT,
+        variadicElement,
+        strict,
+        returnsSet,
+        volatility,
+        result,
+        arguments,
+        outputs,
+        argumentNames,
+        defaults,
+        directArguments,
+        steps,
+        asciiOnly);
   }
 
   public boolean isOfUsers() {

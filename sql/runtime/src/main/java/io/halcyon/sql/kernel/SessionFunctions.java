@@ -9,6 +9,7 @@ import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.SnapshotName;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Extension;
+import io.halcyon.sql.function.Function;
 import io.halcyon.sql.text.CheckedNames;
 import io.halcyon.sql.text.scalar.Encoding;
 import io.halcyon.sql.text.scalar.FloatText;
@@ -45,11 +46,8 @@ final class SessionFunctions {
             CheckedNames.read(
                 Objects.requireNonNull(Types.find("regclass")), -1, (String) of(a[0]), session));
     table.any("pgsql_version", (_, _) -> "PostgreSQL 15.0 (Halcyon)");
-    table.vectors("nextval_oid", SessionFunctions::nextValues);
-    table.any(
-        "currval_oid",
-        (a, session) -> session.services().sequences().currentValue((Long) of(a[0])));
-    table.any("lastval", (_, session) -> session.services().sequences().lastValue());
+    addSequenceUses(table, "", false);
+    addSequenceUses(table, Function.IN_DEFAULT, true);
     table.any("setval_oid", (a, session) -> set(session, a[0], a[1], true));
     table.any("setval3_oid", (a, session) -> set(session, a[0], a[1], (Boolean) of(a[2])));
     table.any(
@@ -246,9 +244,21 @@ final class SessionFunctions {
     return of(value);
   }
 
+  private static void addSequenceUses(KernelTable table, String suffix, boolean inDefault) {
+    table.vectors(
+        "nextval_oid" + suffix,
+        (arguments, rows, session) -> nextValues(arguments, rows, session, inDefault));
+    table.any(
+        "currval_oid" + suffix,
+        (a, session) -> session.services().sequences().currentValue((Long) of(a[0]), inDefault));
+    table.any(
+        "lastval" + suffix, (_, session) -> session.services().sequences().lastValue(inDefault));
+  }
+
   /// Allocating sequence values is a durable write, so consecutive rows allocate theirs in one
   /// call.
-  private static Vector nextValues(Vector[] arguments, int rows, SessionContext session) {
+  private static Vector nextValues(
+      Vector[] arguments, int rows, SessionContext session, boolean inDefault) {
     VectorBuilder values = new VectorBuilder(PhysicalType.LONG, rows);
     for (int from = 0, to = 0; from < rows; from = to) {
       Object sequence = arguments[0].get(from);
@@ -258,7 +268,7 @@ final class SessionFunctions {
       long[] taken =
           sequence == null
               ? null
-              : session.services().sequences().nextValues((Long) sequence, to - from);
+              : session.services().sequences().nextValues((Long) sequence, to - from, inDefault);
       for (int i = 0; i < to - from; i++) {
         values.add(taken == null ? null : taken[i]);
       }

@@ -4,11 +4,9 @@ import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.ColumnDescriptor.Generated;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
-import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.DrawnValue;
 import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.context.SequenceAccess;
@@ -24,7 +22,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -72,26 +69,18 @@ public final class SessionSequences {
         : other.notASequence();
   }
 
-  /// @param changes tests whether the current statement modifies a table
   /// @param observed as in {@link SequenceReservations#next}
   /// @param beforeRequest as in {@link SequenceReservations#next}
   public long[] next(
       CatalogSnapshot catalog,
       long oid,
       int count,
-      @Nullable PrivilegeChecker privileges,
-      IntPredicate changes,
+      SequenceCaller caller,
       @Nullable ObservedState observed,
       RecordedInputs inputs,
       Runnable beforeRequest) {
     SequenceDescriptor sequence = sequence(catalog, oid);
-    // An identity column needs only the privilege to write the column, which may be that of a
-    // view's owner.
-    if (privileges != null
-        && !mayUse(sequence, privileges, Privilege.UPDATE)
-        && !(isOfIdentity(sequence, catalog) && changes.test(sequence.ownerTable()))) {
-      privileges.require(Privilege.USAGE, sequence.id());
-    }
+    caller.requireAdvance(sequence, catalog);
     requireWritable(sequence, "nextval()");
     LongConsumer drawn = value -> onDrawn(sequence.id(), value);
     boolean explicit = order.isExplicit(sequence);
@@ -129,35 +118,9 @@ public final class SessionSequences {
     }
   }
 
-  /// A user who may insert into a table has `USAGE` on the table's sequences.
-  ///
-  /// @param instead a privilege that suffices in place of `USAGE`
-  private static boolean mayUse(
-      SequenceDescriptor sequence, PrivilegeChecker privileges, Privilege instead) {
-    return privileges.hasPrivilege(Privilege.USAGE, sequence.id())
-        || privileges.hasPrivilege(instead, sequence.id())
-        || (sequence.ownerTable() != 0
-            && privileges.hasAnyColumnPrivilege(Privilege.INSERT, sequence.ownerTable()));
-  }
-
-  private static boolean isOfIdentity(SequenceDescriptor sequence, CatalogSnapshot catalog) {
-    if (!(catalog.find(sequence.ownerTable()) instanceof TableDescriptor table)) {
-      return false;
-    }
-    Generated generated = table.columnById(sequence.ownerColumn()).generated();
-    return generated == Generated.IDENTITY_ALWAYS || generated == Generated.IDENTITY_BY_DEFAULT;
-  }
-
-  private static void requireReadable(
-      SequenceDescriptor sequence, @Nullable PrivilegeChecker privileges) {
-    if (privileges != null && !mayUse(sequence, privileges, Privilege.SELECT)) {
-      privileges.require(Privilege.USAGE, sequence.id());
-    }
-  }
-
-  public long current(CatalogSnapshot catalog, long oid, @Nullable PrivilegeChecker privileges) {
+  public long current(CatalogSnapshot catalog, long oid, SequenceCaller caller) {
     SequenceDescriptor sequence = sequence(catalog, oid);
-    requireReadable(sequence, privileges);
+    caller.requireRead(sequence);
     Long value = taken.get(sequence.id());
     if (value == null) {
       throw new SqlError(
@@ -217,7 +180,7 @@ public final class SessionSequences {
     lastBefore = last;
   }
 
-  public long last(CatalogSnapshot catalog, @Nullable PrivilegeChecker privileges) {
+  public long last(CatalogSnapshot catalog, SequenceCaller caller) {
     Long value = last == null ? null : taken.get(last);
     if (last == null
         || value == null
@@ -225,7 +188,7 @@ public final class SessionSequences {
       throw new SqlError(
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "lastval is not yet defined in this session");
     }
-    requireReadable(sequence, privileges);
+    caller.requireRead(sequence);
     return value;
   }
 

@@ -3,6 +3,7 @@ package io.halcyon.sql.engine.services;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.context.SequenceAccess;
+import io.halcyon.sql.engine.sequence.SequenceCaller;
 import io.halcyon.sql.engine.sequence.Sequences;
 import io.halcyon.sql.engine.sequence.SessionSequences;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
@@ -13,28 +14,27 @@ record DistributedSequences(
     AttachedStatement statement, SessionSequences sequences, Sequences store)
     implements SequenceAccess {
   @Override
-  public long[] nextValues(long oid, int count) {
+  public long[] nextValues(long oid, int count, boolean inDefault) {
     CatalogSnapshot current = lockSequence(oid);
     EngineTransaction transaction = statement.transaction();
     return sequences.next(
         current,
         oid,
         count,
-        statement.privileges(),
-        table -> transaction != null && transaction.statementStack().modifies(table),
+        caller(inDefault),
         transaction == null ? null : transaction.observedState(),
         statement.inputs(),
         statement::flushInserts);
   }
 
   @Override
-  public long currentValue(long oid) {
-    return sequences.current(statement.view().snapshot(), oid, statement.privileges());
+  public long currentValue(long oid, boolean inDefault) {
+    return sequences.current(statement.view().snapshot(), oid, caller(inDefault));
   }
 
   @Override
-  public long lastValue() {
-    return sequences.last(statement.view().snapshot(), statement.privileges());
+  public long lastValue(boolean inDefault) {
+    return sequences.last(statement.view().snapshot(), caller(inDefault));
   }
 
   @Override
@@ -59,6 +59,15 @@ record DistributedSequences(
   @Override
   public void forgetValues() {
     sequences.forget();
+  }
+
+  private SequenceCaller caller(boolean inDefault) {
+    EngineTransaction transaction = statement.transaction();
+    return new SequenceCaller(
+        statement.privileges(),
+        inDefault,
+        table -> transaction != null && transaction.statementStack().modifies(table),
+        transaction == null ? 0 : transaction.statementStack().innermostFunction());
   }
 
   /// Waits for DDL on a sequence, and returns a catalog with its current definition.

@@ -223,6 +223,16 @@ public final class StatementStack {
     return !running.isEmpty() && innermost().targets.test(table);
   }
 
+  /// Returns the id of the innermost running function; 0 if there is none.
+  public int innermostFunction() {
+    for (StatementFrame each : running) {
+      if (each.called != null) {
+        return each.called.descriptor().id();
+      }
+    }
+    return 0;
+  }
+
   /// As {@link #modifies}, for a statement other than an `UPDATE`.
   boolean inserts(int table) {
     return modifies(table) && !innermost().isUpdate;
