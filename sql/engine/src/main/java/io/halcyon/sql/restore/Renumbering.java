@@ -339,7 +339,8 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) 
         old.placement(),
         old.keyBlocks(),
         old.lastMove(),
-        0);
+        0,
+        old.nextShardKey());
   }
 
   private ColumnDescriptor column(ColumnDescriptor old) {

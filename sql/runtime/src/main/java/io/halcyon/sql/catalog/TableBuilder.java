@@ -31,6 +31,7 @@ final class TableBuilder {
   KeyBlocks keyBlocks;
   @Nullable TableMove lastMove;
   int copiedFrom;
+  List<Integer> nextShardKey;
 
   TableBuilder(TableDescriptor from) {
     id = from.id();
@@ -57,6 +58,7 @@ final class TableBuilder {
     keyBlocks = from.keyBlocks();
     lastMove = from.lastMove();
     copiedFrom = from.copiedFrom();
+    nextShardKey = from.nextShardKey();
   }
 
   TableDescriptor build() {
@@ -84,6 +86,7 @@ final class TableBuilder {
         placement,
         keyBlocks,
         lastMove,
-        copiedFrom);
+        copiedFrom,
+        nextShardKey);
   }
 }

@@ -39,6 +39,8 @@ import org.jspecify.annotations.Nullable;
 /// @param partition null unless it is a partition
 /// @param lastMove why it last left or joined its colocation group; null if it never has
 /// @param copiedFrom see {@link #origin}; 0 if that is `storage`
+/// @param nextShardKey the ids of the columns that distribute the primary key which it has yet to
+///   get; otherwise empty
 public record TableDescriptor(
     int id,
     int storage,
@@ -69,7 +71,8 @@ public record TableDescriptor(
     @JsonInclude(value = JsonInclude.Include.CUSTOM, valueFilter = KeyBlocks.OmitNone.class)
         KeyBlocks keyBlocks,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TableMove lastMove,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) int copiedFrom)
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) int copiedFrom,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Integer> nextShardKey)
     implements Descriptor, Relation {
   /// The name of the table parameter that sets {@link #cached}.
   public static final String CACHED_PARAMETER = "cached";
@@ -87,6 +90,12 @@ public record TableDescriptor(
     replication = Objects.requireNonNullElse(replication, TableReplication.DEFAULT);
     placement = Objects.requireNonNullElse(placement, Placement.DEFAULT);
     keyBlocks = Objects.requireNonNullElse(keyBlocks, KeyBlocks.NONE);
+    nextShardKey =
+        nextShardKey == null
+                || nextShardKey.isEmpty()
+                || !Lists.map(columns, ColumnDescriptor::id).containsAll(nextShardKey)
+            ? List.of()
+            : List.copyOf(nextShardKey);
     constraintComments =
         constraintComments == null || constraintComments.isEmpty()
             ? Map.of()
@@ -132,7 +141,8 @@ public record TableDescriptor(
         Placement.DEFAULT,
         KeyBlocks.NONE,
         null,
-        0);
+        0,
+        List.of());
   }
 
   private static Map<Integer, String> ofThose(
@@ -408,19 +418,10 @@ public record TableDescriptor(
                 == primary().parts().getFirst().column());
   }
 
-  /// Returns the parameters that statements gave, by name.
-  public Map<String, String> declaredParameters() {
-    Map<String, String> declared = new TreeMap<>();
-    if (placement.declared()) {
-      declared.put(Placement.PARAMETER, placement.mode().word());
-    }
-    if (keyBlocks.declared()) {
-      declared.put(KeyBlocks.PARAMETER, keyBlocks.enabled() ? "on" : "off");
-    }
-    if (cached) {
-      declared.put(CACHED_PARAMETER, "on");
-    }
-    return declared;
+  public TableDescriptor withNextShardKey(List<Integer> ids) {
+    TableBuilder builder = new TableBuilder(this);
+    builder.nextShardKey = ids;
+    return builder.build();
   }
 
   public TableDescriptor withChecks(List<CheckDescriptor> newChecks) {

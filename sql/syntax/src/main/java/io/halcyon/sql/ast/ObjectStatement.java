@@ -208,7 +208,8 @@ public sealed interface ObjectStatement extends Statement {
   record SecurityLabel(
       Position at, @Nullable String provider, ObjectRef target, @Nullable String label)
       implements ObjectStatement {
-    /// The provider whose label of a table lists the parameters that PostgreSQL does not know.
+    /// The provider whose labels hold what PostgreSQL does not know: the parameters of a table, or
+    /// a grant to a role.
     public static final String PARAMETERS_PROVIDER = "halcyon";
   }
 

@@ -12,10 +12,19 @@ import io.halcyon.sql.error.Position;
 import io.halcyon.sql.lexer.TokenKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Parses `DROP`, `COMMENT ON` and `SECURITY LABEL`, which apply to nearly all object kinds.
 final class DropParser {
+  /// `name=word` or `name=(list of names)`, up to the next parameter.
+  private static final Pattern PARAMETER =
+      Pattern.compile(
+          "\\G(?<name>[^=,]++)=\\s*+(?:\\((?<list>(?:[^\")]++|\"[^\"]*+\")*+)\\)\\s*+|(?<word>[^=,]*+))"
+              + "(?:(?<more>,)|\\z)");
+
   private final Grammar grammar;
   private final Cursor cursor;
   private final Names names;
@@ -129,20 +138,36 @@ final class DropParser {
       return new TableStatement.AlterTable(
           at, table.kind(), false, table.name(), table.kind() == ObjectKind.TABLE, List.of(set));
     }
+    if (ObjectStatement.SecurityLabel.PARAMETERS_PROVIDER.equals(provider)
+        && label != null
+        && target instanceof ObjectRef.Named role
+        && role.kind() == ObjectKind.ROLE) {
+      return grant(label, at);
+    }
     return new ObjectStatement.SecurityLabel(at, provider, target, label);
   }
 
   /// Reads the label in which a dump has a table's parameters.
   private List<Option> parameters(String label, Position at) {
     List<Option> options = new ArrayList<>();
-    for (String item : label.split(",", -1)) {
-      String[] parts = item.split("=", -1);
-      if (parts.length != 2 || parts[0].isBlank()) {
+    Matcher item = PARAMETER.matcher(label);
+    do {
+      if (!item.find() || item.group("name").isBlank()) {
         throw cursor.invalid("the label must list parameters as name=value", at);
       }
-      options.add(new Option(at, null, parts[0].strip(), new Option.Text(parts[1].strip())));
-    }
+      String value = Objects.requireNonNullElse(item.group("list"), item.group("word"));
+      options.add(new Option(at, null, item.group("name").strip(), new Option.Text(value.strip())));
+    } while (item.group("more") != null);
     return options;
+  }
+
+  /// Reads the label in which a dump has a grant that PostgreSQL's catalogs cannot show.
+  private Statement grant(String label, Position at) {
+    Statement grant = Parser.grant(label);
+    if (grant == null) {
+      throw cursor.invalid("the label must be one GRANT statement", at);
+    }
+    return grant;
   }
 
   private ObjectRef target() {

@@ -10,6 +10,7 @@ import io.halcyon.sql.lexer.Normalizer;
 import io.halcyon.sql.lexer.SyntaxError;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Parses SQL. This is the entry point of the package.
 ///
@@ -43,6 +44,16 @@ public final class Parser {
   /// Reads statements that are stored in the catalog as one text.
   public static List<Statement> storedScript(String sql) {
     return script(new Parser(ParserConfig.DEFAULT).grammar(sql, true)).statements();
+  }
+
+  /// Reads a text that is one `GRANT`; null if it has another statement, which stays unread.
+  static @Nullable Statement grant(String sql) {
+    Grammar grammar = new Parser(ParserConfig.DEFAULT).grammar(sql, false);
+    if (!grammar.cursor.at("grant")) {
+      return null;
+    }
+    Statement grant = grammar.statements.statement();
+    return grammar.cursor.atEnd() && !grammar.cursor.at(";") ? grant : null;
   }
 
   private static Script script(Grammar grammar) {

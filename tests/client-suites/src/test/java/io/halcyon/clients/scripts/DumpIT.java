@@ -84,6 +84,10 @@ class DumpIT {
       psql(
           source,
           "alter role dump_owner createdb password 'p'; alter role dump_owner set timezone = 'UTC'");
+      psql(
+          source,
+          "create role \"dump team\"; grant read on keys 'a/' to public;"
+              + " grant \"dump team\" to dump_owner with admin option, inherit false, set false");
       psql(source, VECTORS);
       psql(source, PRIVILEGES);
       psql(
@@ -103,6 +107,9 @@ class DumpIT {
       assertThat(unguarded(roles(target)))
           .isEqualTo(unguarded(roles(source)))
           .contains(
+              "SECURITY LABEL FOR halcyon ON ROLE halcyon IS 'GRANT READ ON KEYS ''a/'' TO public';",
+              "SECURITY LABEL FOR halcyon ON ROLE dump_owner IS"
+                  + " 'GRANT \"dump team\" TO dump_owner WITH ADMIN OPTION, INHERIT FALSE, SET FALSE';",
               "ALTER TABLESPACE near SET (labels='region=eu', leader_zone='eu-1');",
               "GRANT pg_read_all_data TO dump_owner WITH ADMIN OPTION GRANTED BY halcyon;",
               "GRANT pg_read_all_data TO \"dump reader\" GRANTED BY dump_owner;")
@@ -179,6 +186,8 @@ class DumpIT {
         create table wide (id int primary key, n int) with (placement = spread, key_blocks = off);
         create index by_n on wide (n) with (local) where n > 0;
         create table lookup (id int primary key) with (cached);
+        create table line (n int, "A,b" int, primary key (n, "A,b")) partition by hash (n) distribute by ("A,b");
+        create table lines partition of line for values with (modulus 1, remainder 0); insert into line values (1, 2);
         create table parts (id int primary key, n int) partition by range (id) with (placement = spread);
         create table part partition of parts default; create index on parts (n) with (local);
         insert into wide values (1, 1); insert into lookup values (2); insert into parts values (3, 3);
@@ -189,7 +198,7 @@ class DumpIT {
     String archive = files.resolve("parameters").toString();
     source.run("pg_dump", "--format=custom", "--file=" + archive);
     String contents =
-        "select (select count(*) from wide, lookup, parts, totals), string_agg(indexname, ' ' order by indexname)"
+        "select (select count(*) from wide, lookup, parts, totals, line), string_agg(indexname, ' ' order by indexname)"
             + " from pg_indexes where schemaname = 'public'";
     String parameters =
         """
@@ -213,7 +222,11 @@ class DumpIT {
     assertThat(back.psql(parameters))
         .isEqualTo(source.psql(parameters))
         .isEqualTo(atomic.psql(parameters))
-        .contains("key_blocks=off, placement=spread", "cached=on", "{local=true}");
+        .contains(
+            "key_blocks=off, placement=spread",
+            "cached=on",
+            "distribute_by=(\"A,b\")",
+            "{local=true}");
   }
 
   @Test

@@ -38,6 +38,7 @@ import io.halcyon.sql.ddl.routine.PolicyDdlExecutor;
 import io.halcyon.sql.ddl.storage.StorageHints;
 import io.halcyon.sql.ddl.storage.TableCaching;
 import io.halcyon.sql.ddl.storage.TableColocation;
+import io.halcyon.sql.ddl.storage.TableDistribution;
 import io.halcyon.sql.ddl.storage.TableKeyBlocks;
 import io.halcyon.sql.ddl.storage.TablePlacement;
 import io.halcyon.sql.error.SqlError;
@@ -154,6 +155,7 @@ public final class AlterTableExecutor {
           new TableColocation(editor).alter(table, options, alter.only());
           new TableKeyBlocks(editor).alter(table, options, alter.only());
           new TableCaching(editor).alter(table.id(), options);
+          new TableDistribution(editor).alter(table.id(), options);
         }
       }
       case AlterAction.ColumnChange change -> change(table, change);

@@ -31,14 +31,20 @@ public final class KeyChanger {
   }
 
   /// Executes `ADD PRIMARY KEY`.
+  ///
+  /// @param distributeBy empty for the table's own choice
   public void add(TableDescriptor table, Constraint constraint, List<String> distributeBy) {
     Constraint.Key key = (Constraint.Key) constraint.body();
     requireNoKey(table, constraint);
     key.columns().forEach(name -> ObjectLookup.requireColumn(table, name));
     List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
     columns.remove(table.ordinal(table.primary().columns().getFirst()));
-    editor.put(
-        keyed(table.withColumns(columns, table.nextColumn()), List.of(constraint), distributeBy));
+    List<String> shardKey =
+        distributeBy.isEmpty()
+            ? Lists.map(table.nextShardKey(), id -> table.columnById(id).name())
+            : distributeBy;
+    TableDescriptor bare = table.withColumns(columns, table.nextColumn());
+    editor.put(keyed(bare.withNextShardKey(List.of()), List.of(constraint), shardKey));
     editor.rewritePlanFor(table).markForRewrite();
   }
 

@@ -33,9 +33,10 @@ public record StorageHints(CatalogEditor editor) {
     switch (action) {
       case AlterAction.Options given when given.reset() -> {
         StorageParameter.requireNoValues(given.options());
-        noticeNoEffect(withoutPlacement(withoutCaching(given.options())));
+        noticeNoEffect(withoutPlacement(withoutCaching(withoutShardKey(given))));
       }
-      case AlterAction.Options given -> validateTableOptions(given.options(), table.partitioned());
+      case AlterAction.Options given ->
+          validateTableOptions(withoutShardKey(given), table.partitioned());
       case AlterAction.ColumnChange change ->
           validateColumnOption(
               change, Objects.requireNonNull(table.column(change.column())).sqlType());
@@ -60,6 +61,10 @@ public record StorageHints(CatalogEditor editor) {
         List.of(TableColocation.PARAMETER, TableKeyBlocks.PARAMETER));
     StorageParameter.requireOfTable(withoutPlacement(given), partitioned);
     noticeNoEffect(withoutPlacement(given));
+  }
+
+  private static List<Option> withoutShardKey(AlterAction.Options given) {
+    return Lists.filter(given.options(), option -> !TableDistribution.isParameter(option));
   }
 
   private static List<Option> withoutPlacement(List<Option> options) {

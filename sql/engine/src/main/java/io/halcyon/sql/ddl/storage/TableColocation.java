@@ -111,6 +111,14 @@ public record TableColocation(CatalogEditor editor) {
     }
   }
 
+  /// Spreads a table as `DISTRIBUTE BY` does, unless a statement or a tablespace has placed it.
+  void spreadByDefault(TableDescriptor table) {
+    TableRewritePlan plan = editor.rewritePlanFor(table);
+    if (!table.temporary() && !table.placement().declared() && plan.target().group() == 0) {
+      place(table, plan, new Placement(Mode.SPREAD, false));
+    }
+  }
+
   private void place(TableDescriptor table, TableRewritePlan plan, Placement placement) {
     if (!placement.equals(table.placement())) {
       editor.put(table.withPlacement(placement));

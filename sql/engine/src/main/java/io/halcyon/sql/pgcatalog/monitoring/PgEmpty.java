@@ -17,7 +17,6 @@ final class PgEmpty {
           "pg_catalog.pg_parameter_acl",
           "pg_catalog.pg_prepared_xacts",
           "pg_catalog.pg_rules",
-          "pg_catalog.pg_shseclabel",
           "pg_catalog.pg_statistic_ext",
           "pg_catalog.pg_transform",
           "pg_catalog.pg_user_mappings",

@@ -2,6 +2,7 @@ package io.halcyon.sql.pgcatalog.schema;
 
 import io.halcyon.sql.ast.ObjectStatement.SecurityLabel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DeclaredParameters;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.lexer.QuotedName;
@@ -45,9 +46,9 @@ final class PgSecurityLabels {
   private static void labels(
       CatalogSnapshot catalog, SystemRows rows, Consumer<TableDescriptor> more) {
     for (Descriptor descriptor : catalog.all()) {
-      if (descriptor instanceof TableDescriptor table && !table.declaredParameters().isEmpty()) {
+      if (descriptor instanceof TableDescriptor table && !DeclaredParameters.of(table).isEmpty()) {
         StringJoiner label = new StringJoiner(", ");
-        table.declaredParameters().forEach((name, value) -> label.add(name + "=" + value));
+        DeclaredParameters.of(table).forEach((name, value) -> label.add(name + "=" + value));
         var _ =
             rows.next()
                 .set("objoid", table.id())

@@ -50,6 +50,7 @@ final class PgServer {
         SystemTable.of("pg_catalog.pg_shadow", RoleRows::shadow),
         SystemTable.of("pg_catalog.pg_group", RoleRows::groups),
         SystemTable.of("pg_catalog.pg_auth_members", RoleRows::members),
+        SystemTable.of("pg_catalog.pg_shseclabel", RoleLabels::fill),
         SystemTable.custom(
             9_000,
             "halcyon_key_privileges",

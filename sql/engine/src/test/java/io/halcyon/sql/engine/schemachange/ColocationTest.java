@@ -66,24 +66,23 @@ class ColocationTest {
       delimiter = '|',
       textBlock =
           """
-          auto      |                                                 | colocated auto      | false
-          colocated |                                                 | colocated colocated | false
-          spread    |                                                 | spread spread       | false
-          spread    | with (placement = auto)                         | colocated auto      | true
-          spread    | with (placement = 'COLOCATED', fillfactor = 70) | colocated colocated | true
-          auto      | with (placement = spread)                       | spread spread       | true
-          colocated | distribute by (k)                               | spread spread       | false
-          auto      | with (placement = auto) distribute by (k)       | colocated auto      | true
+          auto      |                                                 | colocated auto      |
+          colocated |                                                 | colocated colocated |
+          spread    |                                                 | spread spread       |
+          spread    | with (placement = auto)                         | colocated auto      | placement=auto
+          spread    | with (placement = 'COLOCATED', fillfactor = 70) | colocated colocated | placement=colocated
+          auto      | with (placement = spread)                       | spread spread       | placement=spread
+          colocated | distribute by (k)                               | spread spread       | distribute_by=(k)
+          auto      | with (placement = auto) distribute by (k)       | colocated auto      | distribute_by=(k), placement=auto
           """)
   void aNewTableFollowsItsClausesAndThenTheSetting(
-      String setting, String clauses, String expected, boolean dumped) {
+      String setting, String clauses, String expected, String label) {
     sql.run("set default_table_placement = " + setting);
 
     sql.run("create table t (k int primary key) " + (clauses == null ? "" : clauses));
 
     assertThat(placement("t")).isEqualTo(expected);
-    assertThat(parameters("t"))
-        .isEqualTo(dumped ? List.of("placement=" + expected.split(" ", -1)[1]) : List.of());
+    assertThat(parameters("t")).isEqualTo(label == null ? List.of() : List.of(label));
     assertThat(sql.notices).noneMatch(notice -> notice.contains("placement"));
   }
 

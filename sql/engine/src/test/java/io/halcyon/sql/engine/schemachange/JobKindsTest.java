@@ -356,8 +356,13 @@ class JobKindsTest {
 
     assertThat(sql().run("table halcyon_destination_privileges")).containsExactly("team,files");
     assertThat(as("ann").run("table halcyon_destinations")).containsExactly("files,directory,f");
+    String label = "GRANT USAGE ON DESTINATION files TO team";
+    assertThat(sql().run("select objoid::regrole, label from pg_shseclabel"))
+        .containsExactly("team," + label);
     sql().run("revoke all on destination files from team");
     assertThat(as("ann").sqlState(feed)).isEqualTo("42501");
+    sql().run("security label for halcyon on role team is '%s'".formatted(label));
+    assertThat(sql().run("table halcyon_destination_privileges")).containsExactly("team,files");
     sql().run("grant all on destination files to team; drop owned by team");
     assertThat(as("ann").sqlState(feed)).isEqualTo("42501");
   }
