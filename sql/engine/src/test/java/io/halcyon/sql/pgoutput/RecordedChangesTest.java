@@ -93,6 +93,30 @@ class RecordedChangesTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "update t set v = v + 10",
+        "with u as (update t set v = v + 10 returning id) select count(*) from u",
+        """
+        merge into t using generate_series(0, 3000) g on id = g
+        when not matched then insert values (g, 30000) when matched and g = 3000 then delete
+        """
+      })
+  void aConflictThatASubscriberWouldFindAcrossBatchesIsRefused(String statement) {
+    db.commit(
+        "create table t (id int primary key, v int, exclude using gist (int4range(v, v + 2) with &&))",
+        "insert into t select g, 10 * g from generate_series(1, 3000) g");
+    db.publish("all tables");
+
+    assertThatExceptionOfType(SqlError.class)
+        .isThrownBy(() -> db.commit(statement))
+        .extracting(SqlError::sqlState)
+        .isEqualTo("23P01");
+    db.commit("update t set v = v + 1");
+    assertThat(db.transactions).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
         "alter publication p rename to q / insert into t values (2) / alter publication q rename to p",
         "drop publication p / delete from t / create publication p for all tables",
         "drop publication p / truncate t / create publication p for all tables",

@@ -29,6 +29,8 @@ final class DmlStatementState {
   /// The unchecked entries, by exclusion constraint id.
   final Map<Integer, ExclusionConstraints.UncheckedEntries> unchecked = new LinkedHashMap<>();
 
+  final Map<Integer, ReleasedEntries> released = new LinkedHashMap<>();
+
   /// The transition tables that triggers read, by table and event.
   final Map<List<Object>, TriggerContext.Transitions> transitions = new HashMap<>();
 

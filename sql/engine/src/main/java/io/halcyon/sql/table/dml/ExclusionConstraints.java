@@ -72,10 +72,11 @@ public final class ExclusionConstraints {
   void onRowsWritten(TableDescriptor table, @Nullable Batch before, Batch rows) {
     for (IndexDescriptor index : table.indexes()) {
       if (index.excludes()) {
+        if (before != null) {
+          onReleased(table, index, () -> newKeys(table, index, rows, before));
+        }
         List<byte[]> keys = newKeys(table, index, before, rows);
-        tableModifier
-            .retained()
-            .accountMemory(keys.stream().mapToLong(key -> KEY_BYTES + key.length).sum());
+        tableModifier.retained().accountMemory(bytes(keys));
         tableModifier
             .currentStatement()
             .unchecked
@@ -86,10 +87,59 @@ public final class ExclusionConstraints {
     }
   }
 
+  void onRowsRemoved(TableDescriptor table, Batch rows) {
+    for (IndexDescriptor index : table.indexes()) {
+      if (index.excludes()) {
+        onReleased(table, index, () -> newKeys(table, index, null, rows));
+      }
+    }
+  }
+
+  private void onReleased(
+      TableDescriptor table, IndexDescriptor index, Supplier<List<byte[]>> released) {
+    DmlStatementState statement = tableModifier.currentStatement();
+    UncheckedEntries written = statement.unchecked.get(index.id());
+    if (written != null && !index.deferrable() && tableModifier.changes().records(table)) {
+      List<byte[]> keys = released.get();
+      tableModifier.retained().accountMemory(bytes(keys));
+      statement
+          .released
+          .computeIfAbsent(index.id(), _ -> new ReleasedEntries())
+          .add(keys, written.keys().size());
+    }
+  }
+
+  private static long bytes(List<byte[]> keys) {
+    return keys.stream().mapToLong(key -> KEY_BYTES + key.length).sum();
+  }
+
+  private void requireReplicableOrder(UncheckedEntries written) {
+    ReleasedEntries released =
+        tableModifier.currentStatement().released.remove(written.index().id());
+    if (released == null) {
+      return;
+    }
+    TableLayout layout = tableModifier.layout(written.table().id());
+    byte[] key =
+        released.findWrittenTooEarly(
+            new ExclusionEntries(layout.indexNumbered(written.index().number()).entries()),
+            written.keys(),
+            tableModifier.context().expressionMemory());
+    if (key != null) {
+      ConflictFormatter formatter = formatter(written.table(), written.index());
+      throw violation(
+              formatter,
+              "Key %s conflicts with a key that the statement removes later."
+                  .formatted(formatter.key(key)))
+          .withHint("The table is published, and subscribers check each row. Use DEFERRABLE.");
+    }
+  }
+
   /// Runs or defers the checks of the statement that has ended.
   void endStatement() {
     for (UncheckedEntries each : tableModifier.currentStatement().unchecked.values()) {
-      long bytes = each.keys().stream().mapToLong(key -> KEY_BYTES + key.length).sum();
+      requireReplicableOrder(each);
+      long bytes = bytes(each.keys());
       if (bytes > 0) {
         tableModifier
             .deferredConstraints()
@@ -263,19 +313,29 @@ public final class ExclusionConstraints {
     List<Bytes> own = Lists.map(keys, Bytes::new);
     boolean firstIsLater =
         own.indexOf(new Bytes(conflict.first())) > own.indexOf(new Bytes(conflict.second()));
-    ConflictFormatter formatter =
-        new ConflictFormatter(
-            tableModifier.storageOf(table),
-            tableModifier.layout(table.id()),
-            index,
-            tableModifier.context());
-    throw formatter.error(
-        tableModifier.schemaOf(table),
-        "conflicting key value violates exclusion constraint \"%s\"".formatted(index.name()),
+    ConflictFormatter formatter = formatter(table, index);
+    throw violation(
+        formatter,
         "Key %s conflicts with existing key %s."
             .formatted(
                 formatter.key(firstIsLater ? conflict.first() : conflict.second()),
                 formatter.key(firstIsLater ? conflict.second() : conflict.first())));
+  }
+
+  private ConflictFormatter formatter(TableDescriptor table, IndexDescriptor index) {
+    return new ConflictFormatter(
+        tableModifier.storageOf(table),
+        tableModifier.layout(table.id()),
+        index,
+        tableModifier.context());
+  }
+
+  private SqlError violation(ConflictFormatter formatter, String detail) {
+    return formatter.error(
+        tableModifier.schemaOf(formatter.table().table()),
+        "conflicting key value violates exclusion constraint \"%s\""
+            .formatted(formatter.index().name()),
+        detail);
   }
 
   /// Checks that no two rows of the table conflict.

@@ -299,6 +299,7 @@ public final class RowWriter {
     tableModifier.transaction().upgradeLocks(keys);
     tableModifier.writer(table).delete(rows);
     tableModifier.changes().onRows(tableModifier.layout(table.id()), rows, null);
+    tableModifier.exclusions().onRowsRemoved(table, rows);
     count(table, Counter.DELETED, rows);
     return keys;
   }
