@@ -81,7 +81,11 @@ record EngineComponent(
     slots.start();
     context.onClose(slots::close);
     Destinations destinations =
-        new Destinations(config.destinations(), cluster.peers(), context.identity()::shownAddress);
+        new Destinations(
+            config.destinations(),
+            cluster.peers(),
+            context.identity()::shownAddress,
+            engine.jobControl()::unfinished);
     context.onClose(destinations::close);
     engine.jobControl().runners().listDestinations(destinations.list());
     return new EngineComponent(

@@ -9,6 +9,7 @@ import io.halcyon.core.failure.SqlState;
 import io.halcyon.proto.internal.v1.RouterAnswer;
 import io.halcyon.proto.internal.v1.RouterQuestion;
 import io.halcyon.router.peers.PeerRouters;
+import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobListing;
 import io.halcyon.sql.engine.job.JobErrors;
 import io.halcyon.sql.error.SqlError;
@@ -33,10 +34,16 @@ public final class Destinations implements AutoCloseable {
   private final Map<String, Destination> byName;
   private final PeerRouters peers;
   private final Supplier<String> routerName;
+  private final Supplier<List<Job>> unfinishedJobs;
   private final Map<String, Stores> stores = new ConcurrentHashMap<>();
 
   /// @param routerName names this router in messages
-  public Destinations(DestinationsConfig config, PeerRouters peers, Supplier<String> routerName) {
+  public Destinations(
+      DestinationsConfig config,
+      PeerRouters peers,
+      Supplier<String> routerName,
+      Supplier<List<Job>> unfinishedJobs) {
+    this.unfinishedJobs = unfinishedJobs;
     this.byName = config.parsed();
     this.peers = peers;
     this.routerName = routerName;
@@ -68,6 +75,9 @@ public final class Destinations implements AutoCloseable {
         return new DestinationPath(name, path, sharedIdentity(name, destination, 0));
       }
       SharedDirectory shared = new SharedDirectory(directory.root());
+      if (shared.marker().isEmpty() && Files.isWritable(directory.root())) {
+        requireUnused(name);
+      }
       long probe = shared.createProbe();
       try {
         var _ = within(directory, name, path);
@@ -77,6 +87,19 @@ public final class Destinations implements AutoCloseable {
       }
     } catch (IOException | BackupException e) {
       throw new SqlError(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, unusable(name, e));
+    }
+  }
+
+  /// A directory that lacks the marker of a job's destination may be the bare mount point.
+  private void requireUnused(String name) {
+    for (Job job : unfinishedJobs.get()) {
+      if (job.task() != null && (job.task().target() + "/").startsWith(name + "/")) {
+        throw new SqlError(
+                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                "on router %s, destination \"%s\" is not the directory that job %d uses"
+                    .formatted(routerName.get(), name, job.id()))
+            .withHint("Mount that directory again, or cancel its jobs.");
+      }
     }
   }
 

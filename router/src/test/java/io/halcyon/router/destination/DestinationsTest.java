@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.backup.store.Store;
 import io.halcyon.proto.internal.v1.RouterAnswer;
 import io.halcyon.router.peers.PeerRouters;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.store.Job;
+import io.halcyon.sql.catalog.store.JobKind;
+import io.halcyon.sql.catalog.store.JobTask;
 import io.halcyon.sql.error.SqlError;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +42,7 @@ class DestinationsTest {
                             .build())
                     .toList(),
                 List.of());
-    return new Destinations(config, others, () -> "r");
+    return new Destinations(config, others, () -> "r", List::of);
   }
 
   private static Destinations router(Path directory, Destinations... peers) {
@@ -90,6 +94,23 @@ class DestinationsTest {
     assertThat(late.obstacle(at)).contains("does not share");
     assertThatThrownBy(() -> late.backups(at)).isInstanceOf(SqlError.class);
     assertThat(other).isEmptyDirectory();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"d", "d/a"})
+  void aBareMountPointIsNotAdoptedWhileAJobUsesItsDestination(String target) {
+    JobTask task = new JobTask("backup", "{}", target, 0, JobKind.Lifetime.CONTINUOUS, 0, null);
+    Job job = Job.ofTask(7, "", Job.Submitter.ofRole("r", DatabaseDescriptor.FIRST, 0), task);
+    Destinations router =
+        new Destinations(
+            DestinationsConfig.of(Map.of("d", shared.toString(), "dd", other.toString())),
+            (_, _) -> new PeerRouters.Responses(List.of(), List.of()),
+            () -> "r",
+            () -> List.of(job));
+
+    assertThatThrownBy(() -> router.resolve("d", "b")).hasMessageContaining("job 7");
+    assertThat(shared).isEmptyDirectory();
+    assertThat(router.resolve("dd", "b").target()).isEqualTo("dd/b");
   }
 
   @Test

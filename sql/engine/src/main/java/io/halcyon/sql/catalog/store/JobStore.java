@@ -5,6 +5,7 @@ import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.key.KeyDecoder;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.key.KeyType.Scalar;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.LockingAccess;
@@ -87,11 +88,15 @@ public final class JobStore {
 
   /// Returns the jobs of a kind that have not ended, the oldest first.
   public static List<JobReport> unfinished(StorageReads transaction, JobKind<?> kind) {
+    return Lists.filter(unfinished(transaction), each -> kind.includes(each.job()));
+  }
+
+  public static List<JobReport> unfinished(StorageReads transaction) {
     List<JobReport> found = new ArrayList<>();
     runs(transaction)
         .forEach((id, run) -> {
           Job job = job(transaction, id);
-          if (job != null && job.end() == null && kind.includes(job)) {
+          if (job != null && job.end() == null) {
             found.add(new JobReport(job, run));
           }
         });

@@ -179,6 +179,11 @@ public final class JobControl {
         : List.of();
   }
 
+  /// Returns the jobs of all kinds that have not ended.
+  public List<Job> unfinished() {
+    return storage.readSnapshot(JobStore::unfinished).stream().map(JobReport::job).toList();
+  }
+
   /// Cancels a job on behalf of the session that waits for it.
   public void cancelForSubmitter(int id) {
     storage.update(transaction ->
