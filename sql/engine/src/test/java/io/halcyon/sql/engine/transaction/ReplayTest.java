@@ -346,7 +346,7 @@ class ReplayTest {
         """
         do $$ begin
           insert into log (note) values ('once'); commit; update marker set n = 1;
-        end $$; select 1
+        end $$
         """;
 
     assertThat(fails(sql).sqlState()).isEqualTo("40001");
