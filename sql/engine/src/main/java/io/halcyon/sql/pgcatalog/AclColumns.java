@@ -11,6 +11,7 @@ import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionRoles;
 import io.halcyon.sql.text.scalar.AclText;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
@@ -51,7 +52,7 @@ public final class AclColumns {
   public static String name(RoleDescriptor role, CatalogSnapshot catalog, SessionContext session) {
     String user = SecurityContext.of(session).login();
     return role.id() == SystemOids.OWNER
-            && session.services().identity().isTrustedName()
+            && SessionRoles.isTrustedName(session)
             && catalog.role(user) == null
         ? user
         : role.name();

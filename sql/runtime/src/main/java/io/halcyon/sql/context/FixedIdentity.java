@@ -11,6 +11,11 @@ public record FixedIdentity(boolean authenticated, AuditAndQuotaHook auditHook)
   public static final FixedIdentity AUTHENTICATED = new FixedIdentity(true, AuditAndQuotaHook.NONE);
 
   @Override
+  public int loginRole() {
+    return 0;
+  }
+
+  @Override
   public @Nullable SecurityContext securityContext() {
     return null;
   }

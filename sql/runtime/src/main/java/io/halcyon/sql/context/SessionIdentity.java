@@ -8,14 +8,7 @@ public interface SessionIdentity {
   boolean authenticated();
 
   /// Returns the id that the login's role had when the session began; 0 if it had none.
-  default int loginRole() {
-    return 0;
-  }
-
-  /// Returns whether the user is a superuser while its name has no role.
-  default boolean isTrustedName() {
-    return !authenticated() && loginRole() == 0;
-  }
+  int loginRole();
 
   /// Returns the identities with which the statement runs; null without a session.
   @Nullable SecurityContext securityContext();

@@ -13,6 +13,12 @@ import org.jspecify.annotations.Nullable;
 public final class SessionRoles {
   private SessionRoles() {}
 
+  /// Returns whether the user is a superuser while its name has no role.
+  public static boolean isTrustedName(SessionContext session) {
+    SessionIdentity identity = session.services().identity();
+    return !identity.authenticated() && identity.loginRole() == 0;
+  }
+
   /// Returns the id of the login's role if `name` is the login's; otherwise 0.
   public static int boundId(SessionContext session, String name) {
     int role = session.services().identity().loginRole();

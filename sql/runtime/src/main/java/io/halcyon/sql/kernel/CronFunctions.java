@@ -46,8 +46,7 @@ final class CronFunctions {
       return role.id() == RoleDescriptor.PUBLIC.id() ? null : Long.valueOf(role.id());
     }
     boolean trusted =
-        session.services().identity().isTrustedName()
-            && name.equals(SecurityContext.of(session).login());
+        SessionRoles.isTrustedName(session) && name.equals(SecurityContext.of(session).login());
     return trusted ? Long.valueOf(RoleDescriptor.FIRST.id()) : null;
   }
 }

@@ -81,7 +81,7 @@ public final class PrivilegeChecker {
       CatalogSnapshot catalog, SessionContext session, String name) {
     int bound = SessionRoles.boundId(session, name);
     return bound == 0
-        ? of(catalog, name, !session.services().identity().isTrustedName())
+        ? of(catalog, name, !SessionRoles.isTrustedName(session))
         : ofRole(catalog, bound);
   }
 

@@ -14,6 +14,7 @@ import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.catalog.store.TablespaceRules;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionRoles;
 import io.halcyon.sql.ddl.edit.DdlTransaction;
 import io.halcyon.sql.encoding.RowVersions;
 import io.halcyon.sql.engine.catalog.ExclusiveMetadataLocks;
@@ -280,10 +281,7 @@ public final class EngineTransaction implements DdlTransaction {
     if (schema
         .dependencies()
         .roles()
-        .add(
-            SecurityContext.of(context),
-            !context.services().identity().isTrustedName(),
-            snapshot())) {
+        .add(SecurityContext.of(context), !SessionRoles.isTrustedName(context), snapshot())) {
       schema.dependencies().requirePrivileges(catalog.committed(), schema.latest().snapshot());
     }
   }

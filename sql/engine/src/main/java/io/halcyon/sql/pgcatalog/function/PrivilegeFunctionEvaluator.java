@@ -15,6 +15,7 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionRoles;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.pgcatalog.AclColumns;
 import io.halcyon.sql.pgcatalog.ObjectClass;
@@ -350,8 +351,7 @@ record PrivilegeFunctionEvaluator(
       return role.id();
     }
     // Without authentication, a user name that has no role acts as the bootstrap superuser.
-    if (given.equals(SecurityContext.of(session).login())
-        && session.services().identity().isTrustedName()) {
+    if (given.equals(SecurityContext.of(session).login()) && SessionRoles.isTrustedName(session)) {
       return RoleDescriptor.FIRST.id();
     }
     throw undefined("role", given);
