@@ -11,7 +11,8 @@ final class LevelTwentyThree {
 
   private LevelTwentyThree() {}
 
-  /// Leaves a rebuilt table, a schema change with its role's id, and a system setting.
+  /// Leaves a rebuilt table, a schema change with its role's id, a shard key without a primary key,
+  /// and a system setting.
   static void write(SqlClient cluster) {
     cluster.update("ALTER SYSTEM SET log_min_duration_statement = 2300000");
     cluster.update("CREATE DATABASE twenty_three");
@@ -19,6 +20,8 @@ final class LevelTwentyThree {
     sql.update("CREATE TABLE t (n int PRIMARY KEY, m int); INSERT INTO t VALUES (1, 2), (2, 3)");
     sql.update("CREATE INDEX ON t (m)");
     sql.update("REINDEX TABLE t");
+    sql.update("CREATE TABLE keyless (n int, m int)");
+    sql.update("ALTER TABLE keyless SET (distribute_by = 'm')");
   }
 
   /// Leaves the protection of a finished export. The router must have the destination `vault`.
@@ -29,6 +32,8 @@ final class LevelTwentyThree {
   static void read(SqlClient cluster) {
     SqlClient sql = cluster.with(DATABASE);
     assertThat(sql.query("SELECT n FROM t WHERE m = 3").getFirst().getInt(0)).isEqualTo(2);
+    assertThat(sql.query("SELECT label FROM pg_seclabels").getFirst().getString(0))
+        .contains("distribute_by=(m)");
     assertThat(
             sql.query("SELECT setting FROM pg_settings WHERE name = 'log_min_duration_statement'")
                 .getFirst()
