@@ -192,7 +192,7 @@ class MigrateIT {
         create materialized view doubled as select 2 * n as n from between_them;
         create materialized view list as table price; create unique index on list (id);
         create or replace view between_them as select n from list;
-        create materialized view year_end as table price;
+        create materialized view year_end as table price; create index on year_end (n);
         create materialized view late as table price with no data
         """);
     succeed("start");
@@ -204,10 +204,12 @@ class MigrateIT {
             + " from public.list l, public.doubled d, public.late e, public.year_end y";
 
     execute(Side.SOURCE, change.formatted(20));
+    execute(Side.SOURCE, "vacuum full public.year_end");
     succeed("cutover");
     assertThat(query(Side.TARGET, views)).containsExactly("20 40 20 10");
 
     execute(Side.TARGET, change.formatted(30));
+    execute(Side.TARGET, "reindex table public.year_end");
     succeed("rollback");
     assertThat(query(Side.SOURCE, views)).containsExactly("30 60 30 10");
     succeed("abandon");

@@ -35,7 +35,19 @@ final class MaterializedViews {
       group by c.oid, 1 order by count(*), c.oid
       """;
 
-  private record View(String sql, boolean populated, String version) {}
+  private static final String LABELS = "select schemaname || '.' || matviewname from pg_matviews";
+
+  private static final String DIGEST =
+      """
+      select coalesce(sum(('x' || left(md5(row(v.*)::text), 15))::bit(60)::bigint), 0) from
+      """;
+
+  /// @param version its storage, a slash, and the digest of its rows
+  private record View(String sql, boolean populated, String version) {
+    boolean isRefreshedSince(@Nullable String recorded) {
+      return recorded == null || !recorded.endsWith(version.substring(version.indexOf('/')));
+    }
+  }
 
   private final Migration migration;
   private final Side from;
@@ -51,7 +63,7 @@ final class MaterializedViews {
 
   /// Records that the other side's views are, or will be computed, no older than this side's.
   static void recordVersions(Database side, StoredState source) {
-    record(side.side(), read(side), source);
+    record(side.side(), read(side, source.list(list(side.side()))), source);
   }
 
   private static void record(Side side, Map<String, View> views, StoredState source) {
@@ -65,19 +77,27 @@ final class MaterializedViews {
   }
 
   /// Each refresh gives a view new storage in Halcyon. In PostgreSQL a concurrent one does not, but
-  /// each updates the view's row in `pg_class`.
-  private static Map<String, View> read(Database database) {
+  /// each updates the view's row in `pg_class`. Maintenance does so too, so the rows of such a view
+  /// decide.
+  private static Map<String, View> read(Database database, Map<String, String> recorded) {
     Map<String, View> views = new HashMap<>();
     for (Fields row :
         database.query(
             """
-            select n.nspname, c.relname, c.relispopulated, c.oid || ' ' || c.%s::text
+            select n.nspname, c.relname, c.relispopulated, c.oid || ' ' || c.%s::text,
+              has_table_privilege(c.oid, 'select') and has_schema_privilege(n.oid, 'usage')
             from pg_class c join pg_namespace n on n.oid = c.relnamespace where c.relkind = 'm'
             """
                 .formatted(database.side() == Side.SOURCE ? "xmin" : "relfilenode"))) {
-      views.put(
-          row.text(0) + "." + row.text(1),
-          new View(Sql.name(row.text(0), row.text(1)), row.flag(2), row.text(3)));
+      String label = row.text(0) + "." + row.text(1);
+      String sql = Sql.name(row.text(0), row.text(1));
+      String storage = row.text(3);
+      String version = recorded.getOrDefault(label, "");
+      if (!version.startsWith(storage + "/")) {
+        boolean readable = row.flag(2) && row.flag(4);
+        version = storage + "/" + (readable ? database.row(DIGEST + sql + " v").text(0) : storage);
+      }
+      views.put(label, new View(sql, row.flag(2), version));
     }
     return views;
   }
@@ -87,18 +107,18 @@ final class MaterializedViews {
   /// @param catchUp waits until the new side has the transactions that have committed so far
   /// @param limit bounds each refresh; null while the old side takes writes
   void repeatRefreshes(Runnable catchUp, @Nullable Duration limit) {
-    Map<String, View> views = read(migration.database(from));
-    if (views.isEmpty()) {
+    if (!migration.database(from).hasRows(LABELS)) {
       return;
     }
     StoredState source = migration.state(Side.SOURCE);
     Map<String, String> recorded = source.list(list(from));
-    Set<String> present = read(migration.database(to)).keySet();
+    Map<String, View> views = read(migration.database(from), recorded);
+    Set<String> present = Set.copyOf(migration.database(to).texts(LABELS));
     List<String> due =
         source.database().texts(SOURCES_FIRST).stream()
             .filter(present::contains)
             .filter(label ->
-                views.containsKey(label) && !views.get(label).version().equals(recorded.get(label)))
+                views.containsKey(label) && views.get(label).isRefreshedSince(recorded.get(label)))
             .toList();
     if (!due.isEmpty()) {
       catchUp.run();
