@@ -91,7 +91,7 @@ record ErasureDdl(
           try {
             run(comparison(id), session);
           } catch (SqlError e) {
-            if (TRANSIENT.contains(e.sqlState().substring(0, 2))) {
+            if (!e.isRaised() && TRANSIENT.contains(e.sqlState().substring(0, 2))) {
               throw e;
             }
             // The message of another error could quote deleted data, and would be audited.

@@ -90,6 +90,20 @@ class SqlErasureTest {
   }
 
   @Test
+  void aConflictThatAViewRaisesItselfIsNotAwaited() {
+    sql.run(
+        """
+        create table t as select 1 as n;
+        create function f(n int) returns int language plpgsql
+          as 'begin if n > 1 then raise serialization_failure; end if; return n; end';
+        create materialized view v as select f(n) from t; update t set n = 2
+        """);
+
+    assertThat(staleViews(ViewChoices.NONE))
+        .containsExactly("halcyon.public.v (its query fails with SQLSTATE 40001)");
+  }
+
+  @Test
   void aMaterializedViewThatWouldChangeIsNamedAndRefreshedOnlyOnRequest() {
     sql.run(
         """
