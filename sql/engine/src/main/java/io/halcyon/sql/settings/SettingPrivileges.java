@@ -15,14 +15,19 @@ public final class SettingPrivileges {
   /// @param value null for the default
   /// @throws SqlError 42501 if the user may not make this change, 55P02 if it would have no effect
   public static void require(String name, @Nullable String value, BooleanSupplier superuser) {
-    Limit limit = Limit.named(name);
-    if (value != null && limit != null && limit != Limit.TEMPORARY_BYTES) {
+    if (value != null && isLimit(name)) {
       throw misplaced(name, "ALTER DATABASE or ALTER ROLE");
     }
     if (value != null && CronSettings.isName(name)) {
       throw misplaced(name, "ALTER DATABASE");
     }
     requireForAllRoles(name, value, superuser);
+  }
+
+  /// Returns whether a name is that of a limit which no session can set for itself.
+  static boolean isLimit(String name) {
+    Limit limit = Limit.named(name);
+    return limit != null && limit != Limit.TEMPORARY_BYTES;
   }
 
   /// Like {@link #require}, for the settings that all roles of a database get.

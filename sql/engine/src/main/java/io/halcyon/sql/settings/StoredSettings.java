@@ -49,6 +49,25 @@ public final class StoredSettings {
     }
   }
 
+  /// Returns a function's settings, without those of an earlier release that have no effect. Its
+  /// body may read an unknown one of `halcyon`, so that stays, and fails the call.
+  public static Map<String, String> ofFunction(Map<String, String> stored) {
+    if (stored.isEmpty()) {
+      return stored;
+    }
+    Map<String, String> settings = new TreeMap<>(AuditSettings.fromStored(stored));
+    settings
+        .keySet()
+        .removeIf(name -> SettingPrivileges.isLimit(name) || CronSettings.isName(name));
+    stored.forEach((name, value) -> {
+      if (name.regionMatches(true, 0, "halcyon.", 0, "halcyon.".length())
+          && SettingValues.isReservedAndUnknown(name)) {
+        settings.put(name, value);
+      }
+    });
+    return settings;
+  }
+
   /// Returns the settings after a `SET` or `RESET`.
   ///
   /// @param ofAllRoles whether they are those of a database or of `ROLE ALL`

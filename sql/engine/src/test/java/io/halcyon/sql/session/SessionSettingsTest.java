@@ -282,17 +282,27 @@ class SessionSettingsTest {
     sql.run(
         """
         alter database halcyon set ours.log_run = off;
-        create function f() returns int set ours.log_run = off return 1
+        create function f() returns int set ours.log_run = off set ours.timezone = 'CET' return 1;
+        create function g() returns text set earlier.tenant = 'a' return current_setting('halcyon.tenant', true)
         """);
     Map.copyOf(sql.storage.committed())
         .forEach((key, value) ->
             sql.storage.store(
-                key, new String(value, ISO_8859_1).replace("ours.", "cron.").getBytes(ISO_8859_1)));
+                key,
+                new String(value, ISO_8859_1)
+                    .replace("ours.", "cron.")
+                    .replace("earlier.", "halcyon.")
+                    .getBytes(ISO_8859_1)));
     var engine = new DistributedSqlEngine(sql.storage, EngineConfig.DEFAULT, SystemClock.INSTANCE);
 
     SessionRunner later = SessionRunner.connect(sql.storage, engine, "test", "halcyon", Map.of());
 
     assertThat(later.run("select f(), current_setting('ours.log_run', true)"))
         .containsExactly("1,NULL");
+    assertThat(later.run("select pg_get_functiondef('f'::regproc) like '%SET%'"))
+        .containsExactly("f");
+    assertThat(later.sqlState("select g()")).isEqualTo("42704");
+    later.run("alter function g reset halcyon.tenant");
+    assertThat(later.run("select g()")).containsExactly("NULL");
   }
 }

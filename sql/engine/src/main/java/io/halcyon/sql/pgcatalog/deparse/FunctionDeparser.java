@@ -13,7 +13,7 @@ import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.lexer.QuotedName;
-import io.halcyon.sql.settings.AuditSettings;
+import io.halcyon.sql.settings.StoredSettings;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,7 +113,7 @@ public record FunctionDeparser(FunctionDescriptor function, CatalogView reader)
 
   private String settings() {
     StringBuilder lines = new StringBuilder();
-    new TreeMap<>(AuditSettings.fromStored(function.settings()))
+    new TreeMap<>(StoredSettings.ofFunction(function.settings()))
         .forEach((name, value) -> {
           // A search path is a list of identifiers, each quoted if necessary.
           String text =

@@ -23,6 +23,7 @@ import io.halcyon.sql.plpgsql.PlpgsqlParser;
 import io.halcyon.sql.plpgsql.Step;
 import io.halcyon.sql.settings.AuditSettings;
 import io.halcyon.sql.settings.Settings;
+import io.halcyon.sql.settings.StoredSettings;
 import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -127,7 +128,7 @@ public final class FunctionRunner {
       Routine routine,
       @Nullable Object[] arguments,
       @Nullable TriggerContext triggerContext) {
-    Map<String, String> own = AuditSettings.fromStored(routine.descriptor().settings());
+    Map<String, String> own = StoredSettings.ofFunction(routine.descriptor().settings());
     String definer = routine.definer();
     if (own.isEmpty() && definer == null) {
       return runBody(environment, routine, arguments, triggerContext);
