@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.PredefinedRole;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.pgcatalog.AclColumns;
 import io.halcyon.sql.pgcatalog.SystemRows;
@@ -45,8 +46,8 @@ record RoleLabels(CatalogSnapshot catalog, SessionContext session, SystemRows ro
     }
     keys.forEach((prefix, rights) -> {
       String names = rights.stream().sorted().map(Enum::name).collect(Collectors.joining(", "));
-      String text = KeyPrivileges.formatPrefix(prefix).replace("'", "''");
-      add("GRANT %s ON KEYS '%s' TO %s".formatted(names, text, quoted(role)), role);
+      String text = QuotedLiteral.of(KeyPrivileges.formatPrefix(prefix));
+      add("GRANT %s ON KEYS %s TO %s".formatted(names, text, quoted(role)), role);
     });
     for (int id : new TreeSet<>(role.memberships().keySet())) {
       if (!role.memberOf().contains(id) && catalog.find(id) instanceof RoleDescriptor group) {
