@@ -147,6 +147,10 @@ public final class Feeds implements AutoCloseable {
       // The position may have passed a catalog change of the next timestamp.
       ChangefeedSchema schema = engine.schemaAt(position.schemaAt(Feed.VERSION));
       if (!Lists.any(position.sources(), source -> needsPrivilege(source, schema))) {
+        if (request.getFinishedExport()) {
+          // Its tables were dropped before its end, so no change is left to deliver.
+          return HistoryChange.newBuilder().setRelease(name).build();
+        }
         throw new HalcyonException(
             new Failure.Invalid("the position follows no existing table or keys"));
       }

@@ -111,7 +111,8 @@ class BackupIT {
     assertThat(halcyon(feed).code()).isZero();
     Path backup = backedUp("fed");
     sql(cluster, "DROP TABLE fed");
-    assertThat(halcyon(feed).code()).isZero();
+    Run ended = halcyon(feed);
+    assertThat(ended.code()).as(ended.err()).isZero();
     assertThat(restore(cluster, backup, "--table=fed").code()).isZero();
     sql(cluster, "INSERT INTO fed VALUES (42)");
 
