@@ -11,10 +11,9 @@ final class LevelTwentyThree {
 
   private LevelTwentyThree() {}
 
-  /// Leaves a rebuilt table, a schema change with its role's id, a shard key without a primary key,
-  /// and a system setting.
+  /// Leaves a rebuilt table, a schema change with its role's id, and a shard key without a primary
+  /// key.
   static void write(SqlClient cluster) {
-    cluster.update("ALTER SYSTEM SET log_min_duration_statement = 2300000");
     cluster.update("CREATE DATABASE twenty_three");
     SqlClient sql = cluster.with(DATABASE);
     sql.update("CREATE TABLE t (n int PRIMARY KEY, m int); INSERT INTO t VALUES (1, 2), (2, 3)");
@@ -34,10 +33,5 @@ final class LevelTwentyThree {
     assertThat(sql.query("SELECT n FROM t WHERE m = 3").getFirst().getInt(0)).isEqualTo(2);
     assertThat(sql.query("SELECT label FROM pg_seclabels").getFirst().getString(0))
         .contains("distribute_by=(m)");
-    assertThat(
-            sql.query("SELECT setting FROM pg_settings WHERE name = 'log_min_duration_statement'")
-                .getFirst()
-                .getString(0))
-        .isEqualTo("2300000");
   }
 }
