@@ -170,6 +170,7 @@ class ClientFailoverIT {
       holder.query("SELECT pg_advisory_lock(1)");
       try (SqlResult result = session.execute("SELECT 1; SELECT pg_advisory_lock(1)")) {
         assertThat(result.toList()).hasSize(1);
+        holder.query("SELECT pg_advisory_unlock(1)");
       }
     }
   }
