@@ -9,6 +9,7 @@ import io.halcyon.router.activity.CpuQueue;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.LoopTimer;
 import io.halcyon.router.dispatch.NodeConnections;
+import io.halcyon.router.dispatch.NodeLinks;
 import io.halcyon.router.kv.Admission;
 import io.halcyon.router.kv.KvRequestHandler;
 import io.halcyon.router.metrics.RouterMetrics;
@@ -45,15 +46,11 @@ record DispatchComponent(
     EventLoops loops = context.loops();
     Admission admission = new Admission(config.admission());
     HlcExchange hlc = HlcExchange.of(new HlcClock(clock, ClockConfig.DEFAULT, HlcBound.NONE));
-    NodeConnections connections =
-        new NodeConnections(
-            context.view(), config.connectionsPerNode(), FrameConfig.DEFAULT, loops, hlc);
-    context.onClose(connections::close);
+    NodeLinks links = context.environment().links(hlc).orElseGet(() -> connect(context, hlc));
     MessageMemoryPool pool = MessageMemoryPool.ofHeap(clock, loops.next());
     RouterGauges.register(metrics, pool);
     Dispatcher dispatcher =
-        new Dispatcher(
-            context.view(), connections, pool, loops.next(), clock, config.retry(), metrics);
+        new Dispatcher(context.view(), links, pool, loops.next(), clock, config.retry(), metrics);
     dispatcher.setLabels(config.labels());
     ScheduledExecutorService txnTimers = loops.next();
     TxnShardClient shards =
@@ -88,6 +85,18 @@ record DispatchComponent(
         programExecutor,
         kvHandler,
         cpuQueue(context, dispatcher));
+  }
+
+  private static NodeLinks connect(RouterContext context, HlcExchange hlc) {
+    NodeConnections connections =
+        new NodeConnections(
+            context.view(),
+            context.config().connectionsPerNode(),
+            FrameConfig.DEFAULT,
+            context.loops(),
+            hlc);
+    context.onClose(connections::close);
+    return connections;
   }
 
   private static CpuQueue cpuQueue(RouterContext context, Dispatcher dispatcher) {

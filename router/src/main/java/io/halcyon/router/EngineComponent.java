@@ -56,6 +56,8 @@ record EngineComponent(
             engineConfig(config.sql()),
             clock,
             new ClusterNotifications(cluster.watches(), () -> NotificationStore.now(storage)));
+    engine.allowMaintenance(false);
+    context.environment().startBackgroundWork(() -> engine.allowMaintenance(true));
     engine.connectSubscriptionsWith(PostgresSource::new);
     engine.followMigration(() -> context.view().current().state().getMigratedFrom());
     cluster.operators().reportTableMoves(new TableMoves(engine::moves));
@@ -78,7 +80,7 @@ record EngineComponent(
             slotProtections(context, cluster.operators()),
             timeouts,
             config.sql().replication().slotLease());
-    slots.start();
+    context.environment().startBackgroundWork(slots::start);
     context.onClose(slots::close);
     Destinations destinations =
         new Destinations(
@@ -96,9 +98,11 @@ record EngineComponent(
   /// first: otherwise shutdown would wait out the grace period for a session that waits for its
   /// job.
   void startJobs(RouterContext context, ClusterAdmin operators) {
-    engine.jobs().start();
+    context.environment().startBackgroundWork(engine.jobs()::start);
     context.onClose(engine.jobs()::close);
-    engine.spreader().start(operators::colocationLoads);
+    context
+        .environment()
+        .startBackgroundWork(() -> engine.spreader().start(operators::colocationLoads));
     context.onClose(engine.spreader()::close);
     context.onClose(engine::releaseCatalogLease);
   }

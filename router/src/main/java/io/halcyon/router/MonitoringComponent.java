@@ -116,7 +116,7 @@ record MonitoringComponent(
               metrics.sample(sample);
               usage.sample();
             });
-    sampler.start();
+    context.environment().startBackgroundWork(sampler::start);
     context.onClose(sampler::close);
     return sampler;
   }

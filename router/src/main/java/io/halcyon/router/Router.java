@@ -41,6 +41,7 @@ import io.netty.channel.ChannelFactory;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
@@ -97,10 +98,16 @@ public final class Router implements AutoCloseable {
   public static Router start(
       RouterConfig config, PhysicalClock clock, ChannelFactory<NioSocketChannel> sockets)
       throws IOException {
+    return startIn(config, clock, (tls, addresses) -> EventLoops.ofServer(tls, addresses, sockets));
+  }
+
+  /// @throws IOException if a port cannot be bound; then nothing is left running
+  public static Router startIn(
+      RouterConfig config, PhysicalClock clock, RouterEnvironment environment) throws IOException {
     Router router = new Router(config, clock);
     boolean started = false;
     try {
-      router.open(sockets);
+      router.open(environment);
       started = true;
     } finally {
       if (!started) {
@@ -115,8 +122,8 @@ public final class Router implements AutoCloseable {
   }
 
   /// Starts the components, each of which uses only earlier ones. They close in reverse order.
-  private void open(ChannelFactory<NioSocketChannel> sockets) throws IOException {
-    var context = RouterContext.start(config, identity, clock, view, sockets, closers);
+  private void open(RouterEnvironment environment) throws IOException {
+    var context = RouterContext.start(config, identity, clock, view, environment, closers);
     var dispatch = DispatchComponent.start(context);
     var cluster = ClusterComponent.start(context, dispatch, readiness);
     var sql = EngineComponent.start(context, dispatch, cluster);
@@ -129,24 +136,26 @@ public final class Router implements AutoCloseable {
 
     var blocking =
         new KvTransactions(dispatch.transactions(), dispatch.shards(), dispatch.admission());
-    serveGrpc(
-        context.loops(),
-        dispatch.admission(),
-        grpcServices(context, dispatch, cluster, sql, monitoring, sessions, blocking));
+    var services = grpcServices(context, dispatch, cluster, sql, monitoring, sessions, blocking);
+    if (environment.servesGrpc()) {
+      serveGrpc(context.loops(), dispatch.admission(), services);
+    }
     cluster.link().servePeerRequests(identity.name(), monitoring.localHandler());
     LeaseExpiry expiry = new LeaseExpiry(dispatch.dispatcher(), blocking, clock);
-    expiry.start();
+    environment.startBackgroundWork(expiry::start);
     closers.push(expiry::close);
     startProtectedTimestampUpdater(
         dispatch.transactions().protectedTimestamps(), cluster.operators(), context.metrics());
     if (config.postgres().enabled()) {
       servePostgres(context, sql, sessions);
     }
-    serveHttp(
-        context.metrics(),
-        console(cluster, sql, monitoring, sessions),
-        context.tls(),
-        sql.access());
+    if (environment.servesHttp()) {
+      serveHttp(
+          context.metrics(),
+          console(cluster, sql, monitoring, sessions),
+          context.tls(),
+          sql.access());
+    }
     sql.startJobs(context, cluster.operators());
   }
 
@@ -264,12 +273,17 @@ public final class Router implements AutoCloseable {
         new WalSenders(
             new WalSenders.Services(sql.slots(), sql.engine(), sql.timeouts(), clock),
             () -> view.current().state().getClusterId());
+    var services =
+        new PostgresServer.Services(
+            sessions.services(), senders, context.tls(), metrics.sql()::error);
+    Optional<ServerSocket> listener = context.environment().postgresListener();
     PostgresServer server =
-        PostgresServer.start(
-            config.postgres(),
-            new InetSocketAddress(config.listen().host(), config.listen().postgresPort()),
-            new PostgresServer.Services(
-                sessions.services(), senders, context.tls(), metrics.sql()::error));
+        listener.isPresent()
+            ? PostgresServer.start(config.postgres(), listener.get(), services)
+            : PostgresServer.start(
+                config.postgres(),
+                new InetSocketAddress(config.listen().host(), config.listen().postgresPort()),
+                services);
     closers.push(() -> server.close(config.closeGrace()));
     closers.push(senders::close);
     postgresPort = server.port();
@@ -344,6 +358,11 @@ public final class Router implements AutoCloseable {
   /// Returns the SQL engine itself, with no wire protocol or authentication in front of it.
   public SqlEngine sqlEngine() {
     return Objects.requireNonNull(sqlServices).engine();
+  }
+
+  /// Returns what the SQL sessions of all protocols share.
+  public SqlServices sqlServices() {
+    return Objects.requireNonNull(sqlServices);
   }
 
   /// Starts the SQL [warm-up][WarmUp]; the router is not ready until it ends. Useful only once per

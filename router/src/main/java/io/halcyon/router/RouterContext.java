@@ -12,8 +12,6 @@ import io.halcyon.rpc.HostPort;
 import io.halcyon.rpc.monitor.StallMonitor;
 import io.halcyon.rpc.tls.Tls;
 import io.halcyon.rpc.trace.Tracing;
-import io.netty.channel.ChannelFactory;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.util.Deque;
 import java.util.List;
@@ -29,6 +27,7 @@ record RouterContext(
     GuardedClock clock,
     ClusterView view,
     @Nullable Tls tls,
+    RouterEnvironment environment,
     EventLoops loops,
     RouterMetrics metrics,
     Tracing tracing,
@@ -40,7 +39,7 @@ record RouterContext(
       RouterIdentity identity,
       GuardedClock clock,
       ClusterView view,
-      ChannelFactory<NioSocketChannel> sockets,
+      RouterEnvironment environment,
       Deque<Runnable> closers)
       throws IOException {
     Tls tls =
@@ -51,7 +50,7 @@ record RouterContext(
     // Closed after the event loops, whose connections end their series of calls.
     AuditTrail audit = AuditTrail.start(identity.id(), identity.shownHost(), clock);
     closers.push(audit::close);
-    EventLoops loops = EventLoops.ofServer(tls, addresses, sockets);
+    EventLoops loops = environment.startLoops(tls, addresses);
     closers.push(loops::close);
     RouterMetrics metrics = new RouterMetrics();
     closers.push(metrics::close);
@@ -65,7 +64,7 @@ record RouterContext(
     closers.push(CarrierScheduler.watch(loops.next())::close);
     closers.push(observe(audit, loops, metrics)::close);
     return new RouterContext(
-        config, identity, clock, view, tls, loops, metrics, tracing, audit, closers);
+        config, identity, clock, view, tls, environment, loops, metrics, tracing, audit, closers);
   }
 
   /// Registers the audit trail's metrics, and starts writing its counts.

@@ -71,7 +71,9 @@ record SessionComponent(SqlServices services, SqlSessions grpcSessions, Feeds fe
         "halcyon.router.sql.sessions", "Open sessions of SQL over gRPC", grpcSessions::count);
     RouterGauges.register(metrics, sql.engine().memory());
     RouterGauges.register(metrics, services, sql.engine(), context.view());
-    sql.engine().schedules().start(new ScheduledSessions(services));
+    context
+        .environment()
+        .startBackgroundWork(() -> sql.engine().schedules().start(new ScheduledSessions(services)));
     context.onClose(sql.engine().schedules()::close);
     return new SessionComponent(services, grpcSessions, feeds);
   }

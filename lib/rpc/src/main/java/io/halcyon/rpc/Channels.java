@@ -39,6 +39,10 @@ public final class Channels {
   /// @param address `host:port`
   /// @throws IllegalArgumentException if the address is malformed
   public static ManagedChannel open(String address, ChannelConfig config, EventLoops loops) {
+    EventLoops.Substitutes substitutes = loops.substitutes();
+    if (substitutes != null) {
+      return substitutes.channel(address);
+    }
     NettyChannelBuilder builder = configured(address, config, loops.group(), loops);
     if (loops.addresses() == null) {
       // This is a client. Without a retry policy, gRPC retries only calls that no server has seen,

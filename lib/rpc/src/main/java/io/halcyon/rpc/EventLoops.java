@@ -1,5 +1,6 @@
 package io.halcyon.rpc;
 
+import io.grpc.ManagedChannel;
 import io.halcyon.rpc.tls.Tls;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoop;
@@ -33,11 +34,23 @@ public final class EventLoops implements AutoCloseable {
   private final @Nullable AddressBook addresses;
   private final ChannelFactory<NioSocketChannel> sockets;
 
+  private final @Nullable Substitutes substitutes;
+
+  /// What a test cluster puts in the place of real time and of the network.
+  public interface Substitutes {
+    /// Returns an executor that runs its tasks on `loop`, with delays on the test's clock.
+    ScheduledExecutorService timed(ScheduledExecutorService loop);
+
+    ManagedChannel channel(String address);
+  }
+
   private EventLoops(
       int count,
       @Nullable Tls tls,
       @Nullable AddressBook addresses,
-      ChannelFactory<NioSocketChannel> sockets) {
+      ChannelFactory<NioSocketChannel> sockets,
+      @Nullable Substitutes substitutes) {
+    this.substitutes = substitutes;
     this.sockets = sockets;
     this.addresses = addresses;
     this.tls = tls;
@@ -54,7 +67,12 @@ public final class EventLoops implements AutoCloseable {
   public static EventLoops ofServer(
       @Nullable Tls tls, AddressBook addresses, ChannelFactory<NioSocketChannel> sockets) {
     int count = Math.max(1, Runtime.getRuntime().availableProcessors() / CORES_PER_LOOP);
-    return new EventLoops(count, tls, addresses, sockets);
+    return new EventLoops(count, tls, addresses, sockets, null);
+  }
+
+  /// Starts one loop whose timers and outgoing channels are a test's.
+  public static EventLoops with(Substitutes substitutes) {
+    return new EventLoops(1, null, null, NioSocketChannel::new, substitutes);
   }
 
   public static EventLoops start(int count) {
@@ -65,7 +83,7 @@ public final class EventLoops implements AutoCloseable {
     if (count < 1) {
       throw new IllegalArgumentException("event loops must be at least 1: " + count);
     }
-    return new EventLoops(count, tls, null, NioSocketChannel::new);
+    return new EventLoops(count, tls, null, NioSocketChannel::new, null);
   }
 
   /// Returns the factory for the sockets of all outgoing connections of the process.
@@ -75,6 +93,10 @@ public final class EventLoops implements AutoCloseable {
 
   @Nullable AddressBook addresses() {
     return addresses;
+  }
+
+  @Nullable Substitutes substitutes() {
+    return substitutes;
   }
 
   @Nullable Tls tls() {
@@ -89,7 +111,7 @@ public final class EventLoops implements AutoCloseable {
   /// Returns the next loop in round-robin order. It runs its tasks sequentially. A task that it
   /// submits to itself runs after those already queued, which is how batches form.
   public ScheduledExecutorService next() {
-    return group.next();
+    return substitutes == null ? group.next() : substitutes.timed(group.next());
   }
 
   /// Returns the loop of the calling thread, so that work can return to it.

@@ -69,6 +69,12 @@ public final class PostgresServer implements AutoCloseable {
         listening.close();
       }
     }
+    return start(config, listening, services);
+  }
+
+  /// Starts to serve the connections that a bound socket accepts.
+  public static PostgresServer start(
+      PostgresConfig config, ServerSocket listening, Services services) {
     PostgresServer server = new PostgresServer(config, services, listening);
     Thread.ofVirtual().name("halcyon-postgres-accept").start(server::accept);
     log.atInfo()

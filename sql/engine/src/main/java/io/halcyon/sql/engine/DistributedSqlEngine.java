@@ -98,6 +98,7 @@ public final class DistributedSqlEngine implements SqlEngine {
   private final ModificationCounts modifications = new ModificationCounts();
   private volatile IntSupplier routers = () -> 1;
   private volatile IntSupplier migratedFrom = () -> 0;
+  private volatile boolean maintains = true;
 
   /// Creates an engine whose sessions can notify, but not listen.
   public DistributedSqlEngine(Storage storage, EngineConfig config, PhysicalClock clock) {
@@ -156,7 +157,9 @@ public final class DistributedSqlEngine implements SqlEngine {
             config.spread().loadBytesMax(),
             clock,
             () -> {
-              maintenance().startIfDue();
+              if (maintains) {
+                maintenance().startIfDue();
+              }
               spreader().onUse();
             });
     this.backfills = new Backfills(storage, catalogs, statistics, clock, memory);
@@ -424,6 +427,16 @@ public final class DistributedSqlEngine implements SqlEngine {
   /// second.
   public void releaseCatalogLease() {
     leases.close();
+  }
+
+  /// Returns whether a database's statements now run under a catalog lease. Never blocks.
+  public boolean hasCatalogLease(int database) {
+    return leases.current(database) != null;
+  }
+
+  /// Sets whether statements start the periodic maintenance, such as the automatic `ANALYZE`.
+  public void allowMaintenance(boolean allowed) {
+    maintains = allowed;
   }
 
   /// Returns the runner of schema change jobs.
