@@ -34,7 +34,7 @@
             <configuration>
               <!-- Other modules resolve it even when no tests are compiled. -->
               <skip>false</skip>
-              <includes><include>**/FileSearch.class</include><include>**/Jdbc.class</include><include>**/SharedCluster*.class</include></includes>
+              <includes><include>**/FileSearch.class</include><include>**/Jdbc.class</include><include>**/JdbcSession.class</include><include>**/SharedCluster*.class</include></includes>
             </configuration>
           </execution>
         </executions>

@@ -3,6 +3,7 @@ package io.halcyon.integration.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.testkit.Jdbc;
+import io.halcyon.testkit.JdbcSession;
 import io.halcyon.testkit.SharedCluster;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
+import io.halcyon.testkit.JdbcSession;
 import io.halcyon.testkit.SharedCluster;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,11 +3,11 @@ package io.halcyon.integration.sql.costs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.integration.sql.JdbcSession;
 import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.JdbcSession;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.record.Write;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.halcyon.integration.sql.ddl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.integration.sql.JdbcSession;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.HalcyonTest;
 import io.halcyon.testkit.Jdbc;
+import io.halcyon.testkit.JdbcSession;
 import io.halcyon.testkit.WithSpreadTables;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;

@@ -2,7 +2,7 @@ package io.halcyon.integration.sql.ddl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.integration.sql.JdbcSession;
+import io.halcyon.testkit.JdbcSession;
 import io.halcyon.testkit.SharedCluster;
 import java.sql.SQLException;
 import java.util.List;

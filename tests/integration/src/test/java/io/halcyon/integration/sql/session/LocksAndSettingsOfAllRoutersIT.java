@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.testing.Eventually;
-import io.halcyon.integration.sql.JdbcSession;
 import io.halcyon.integration.sql.LogLines;
 import io.halcyon.router.ListenConfig;
 import io.halcyon.router.Router;
@@ -13,6 +12,7 @@ import io.halcyon.router.activity.StatementLog;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.Jdbc;
+import io.halcyon.testkit.JdbcSession;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;

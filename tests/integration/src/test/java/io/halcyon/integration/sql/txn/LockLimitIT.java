@@ -2,8 +2,8 @@ package io.halcyon.integration.sql.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.integration.sql.JdbcSession;
 import io.halcyon.sql.table.scan.DmlLockPolicy;
+import io.halcyon.testkit.JdbcSession;
 import io.halcyon.testkit.SharedCluster;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;

@@ -2,10 +2,10 @@ package io.halcyon.integration.sql.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.integration.sql.JdbcSession;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.EmbeddedNode;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.JdbcSession;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -3,10 +3,10 @@ package io.halcyon.integration.sql.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.config.ConfigLoader;
-import io.halcyon.integration.sql.JdbcSession;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.Jdbc;
+import io.halcyon.testkit.JdbcSession;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

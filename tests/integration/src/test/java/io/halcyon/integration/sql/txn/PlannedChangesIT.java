@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.integration.sql.JdbcSession;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.DecommissionNodeRequest;
 import io.halcyon.proto.v1.DrainNodeRequest;
@@ -15,6 +14,7 @@ import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.EmbeddedNode;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.Jdbc;
+import io.halcyon.testkit.JdbcSession;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

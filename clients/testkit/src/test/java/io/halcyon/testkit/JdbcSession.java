@@ -1,9 +1,8 @@
-package io.halcyon.integration.sql;
+package io.halcyon.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.testing.Eventually;
-import io.halcyon.testkit.Jdbc;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
