@@ -37,6 +37,7 @@
     <module>clients/testcontainers</module>
     <module>tools/bench</module>
     <module>tools/cli</module>
+    <module>tests/cluster</module>
     <module>tests/architecture</module>
     <module>tests/simulation</module>
     <module>tests/client-suites</module>

@@ -56,6 +56,7 @@ final class SourceTree {
   static final List<String> TEST_MODULES =
       List.of(
           "tests/architecture",
+          "tests/cluster",
           "tests/simulation",
           "tests/integration",
           "tests/client-suites",

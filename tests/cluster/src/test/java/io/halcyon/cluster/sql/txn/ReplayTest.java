@@ -1,4 +1,4 @@
-package io.halcyon.integration.sql.txn;
+package io.halcyon.cluster.sql.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
-import io.halcyon.integration.sql.JdbcSession;
-import io.halcyon.testkit.SharedCluster;
+import io.halcyon.cluster.TestCluster;
+import io.halcyon.testkit.JdbcSession;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -31,10 +31,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A serializable transaction fails only if a result that its client has received would differ.
-@Tag("smoke")
 @Timeout(240)
-class ReplayIT {
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3).spreadTables();
+class ReplayTest {
+  @RegisterExtension
+  static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables().withGrpc();
 
   private static final String CLERK = "replay_clerk";
 

@@ -1,9 +1,9 @@
-package io.halcyon.integration.sql.txn;
+package io.halcyon.cluster.sql.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.integration.sql.JdbcSession;
-import io.halcyon.testkit.SharedCluster;
+import io.halcyon.cluster.TestCluster;
+import io.halcyon.testkit.JdbcSession;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,12 +19,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Every statement locks a row before its index entries, so writers of one row cannot deadlock.
 @Timeout(120)
-class LockOrderIT {
+class LockOrderTest {
   private static final String READ_COMMITTED = "BEGIN ISOLATION LEVEL READ COMMITTED; ";
   private static final String UPSERT =
       "INSERT INTO %s AS t (id, email) VALUES (%d, '%s') ON CONFLICT (%s) DO UPDATE SET n = t.n + 1";
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
+  @RegisterExtension static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables();
 
   private JdbcSession first;
   private JdbcSession second;

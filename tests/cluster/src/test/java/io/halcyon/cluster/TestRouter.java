@@ -1,0 +1,192 @@
+package io.halcyon.cluster;
+
+import io.grpc.ManagedChannel;
+import io.halcyon.core.testing.Eventually;
+import io.halcyon.router.Router;
+import io.halcyon.router.RouterConfig;
+import io.halcyon.router.RouterEnvironment;
+import io.halcyon.router.dispatch.NodeLinks;
+import io.halcyon.rpc.AddressBook;
+import io.halcyon.rpc.EventLoops;
+import io.halcyon.rpc.HlcExchange;
+import io.halcyon.rpc.tls.Tls;
+import io.halcyon.sql.engine.DistributedSqlEngine;
+import io.halcyon.testkit.Jdbc;
+import io.halcyon.testkit.JdbcSession;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A production router of a [TestCluster], and the ways to open sessions on it. The user and the
+/// database are `halcyon` unless others are given.
+public final class TestRouter implements AutoCloseable {
+  private static final String DEFAULT = "halcyon";
+
+  /// What the routers of one cluster share.
+  record Shared(
+      String name,
+      TestClock clock,
+      PendingTasks pending,
+      Network network,
+      ControlPlane control,
+      Consumer<Runnable> background,
+      boolean grpc) {}
+
+  private final Shared shared;
+  private final String name;
+  private final Router router;
+
+  TestRouter(Shared shared, int number, RouterConfig config) throws IOException {
+    this.shared = shared;
+    this.name = shared.name() + "-router-" + number;
+    this.router =
+        Router.startIn(
+            config, shared.clock(), new Environment(shared, number, InMemoryListener.open(name)));
+  }
+
+  /// Returns the router itself.
+  public Router process() {
+    return router;
+  }
+
+  /// Returns a URL to which further options can be appended after `&`.
+  public String jdbcUrl(String user) {
+    return databaseUrl(DEFAULT, "user=" + user);
+  }
+
+  /// @param options the driver's, such as `user=ann`
+  public String databaseUrl(String database, String... options) {
+    // The driver ignores the address, because the factory's sockets are connected.
+    return Jdbc.databaseUrl("127.0.0.1:1", database, options)
+        + "&sslmode=disable&gssEncMode=disable&socketFactory=%s&socketFactoryArg=%s"
+            .formatted(InMemorySocketFactory.class.getName(), name);
+  }
+
+  public Connection connect(String... options) throws SQLException {
+    return DriverManager.getConnection(databaseUrl(DEFAULT, options));
+  }
+
+  public JdbcSession session() throws SQLException {
+    return new JdbcSession(jdbcUrl(DEFAULT));
+  }
+
+  public DirectSession directSession() {
+    return directSession(DEFAULT, DEFAULT);
+  }
+
+  public DirectSession directSession(String user, String database) {
+    return new DirectSession(router.sqlServices(), user, database);
+  }
+
+  /// Returns the counter of this router's requests for sessions in the database `halcyon`.
+  public Costs costs() {
+    return costs(DEFAULT);
+  }
+
+  public Costs costs(String database) {
+    return new Costs(router, () -> awaitCatalogLease(database));
+  }
+
+  /// Returns when earlier transactions have cleaned up and the database's statements run under a
+  /// catalog lease. It advances the clock, by some seconds after DDL.
+  public void awaitCatalogLease(String database) {
+    var engine = (DistributedSqlEngine) router.sqlEngine();
+    try (DirectSession probe = directSession(DEFAULT, database)) {
+      int id = engine.catalog().requireDatabase(database).id();
+      Eventually.holds(
+          "a catalog lease",
+          () -> {
+            shared.clock().advance(Duration.ofMillis(engine.hasCatalogLease(id) ? 50 : 250));
+            probe.ok("SELECT FROM pg_am");
+            shared.pending().awaitNone();
+            return engine.hasCatalogLease(id);
+          });
+    }
+  }
+
+  /// Returns when a session of any router waits for a lock, as `pg_stat_activity` shows it. It
+  /// advances the clock, because a router learns of a wait only after a moment.
+  public void awaitBlocked(int processId) {
+    try (DirectSession observer = directSession()) {
+      Eventually.holds(
+          "session " + processId + " to block",
+          () -> {
+            shared.clock().advance(Duration.ofMillis(20));
+            return observer
+                .run("SELECT wait_event_type FROM pg_stat_activity WHERE pid = " + processId)
+                .equals("Lock");
+          });
+    }
+  }
+
+  /// Stops the router, and ends its sessions.
+  @Override
+  public void close() {
+    router.close();
+  }
+
+  private static final class Environment implements RouterEnvironment, EventLoops.Substitutes {
+    private final Shared shared;
+    private final int number;
+    private final ServerSocket listener;
+    private @Nullable EventLoops loops;
+
+    Environment(Shared shared, int number, ServerSocket listener) {
+      this.shared = shared;
+      this.number = number;
+      this.listener = listener;
+    }
+
+    @Override
+    public EventLoops startLoops(@Nullable Tls tls, AddressBook addresses) {
+      if (tls != null) {
+        throw new IllegalArgumentException("a test cluster has no TLS");
+      }
+      loops = EventLoops.with(this);
+      return loops;
+    }
+
+    @Override
+    public ScheduledExecutorService timed(ScheduledExecutorService loop) {
+      return new ClockedExecutor(loop, shared.clock(), shared.pending());
+    }
+
+    @Override
+    public ManagedChannel channel(String address) {
+      return shared.control().channel(address, Objects.requireNonNull(loops).next());
+    }
+
+    @Override
+    public Optional<NodeLinks> links(HlcExchange hlc) {
+      return Optional.of(shared.network().links(number, Objects.requireNonNull(loops).next(), hlc));
+    }
+
+    @Override
+    public Optional<ServerSocket> postgresListener() {
+      return Optional.of(listener);
+    }
+
+    @Override
+    public boolean servesGrpc() {
+      return shared.grpc();
+    }
+
+    @Override
+    public boolean servesHttp() {
+      return false;
+    }
+
+    @Override
+    public void startBackgroundWork(Runnable start) {
+      shared.background().accept(start);
+    }
+  }
+}
