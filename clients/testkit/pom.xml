@@ -18,6 +18,7 @@
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>core</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
     <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
@@ -34,7 +35,10 @@
             <configuration>
               <!-- Other modules resolve it even when no tests are compiled. -->
               <skip>false</skip>
-              <includes><include>**/FileSearch.class</include><include>**/Jdbc.class</include><include>**/JdbcSession.class</include><include>**/SharedCluster*.class</include></includes>
+              <includes>
+                <include>**/ClusterStartListener.class</include><include>META-INF/services/*</include>
+                <include>**/FileSearch.class</include><include>**/Jdbc.class</include><include>**/JdbcSession.class</include><include>**/SharedCluster*.class</include>
+              </includes>
             </configuration>
           </execution>
         </executions>

@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 public final class EmbeddedCluster implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
   private static final long POLL_MILLIS = 20;
+
+  /// Counts the starts in this JVM, for the budget of Halcyon's own tests.
+  static final AtomicInteger STARTS = new AtomicInteger();
 
   private final ClusterSpec spec;
   private final Path directory;
@@ -102,6 +106,7 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   static EmbeddedCluster start(ClusterSpec spec) throws IOException {
+    STARTS.incrementAndGet();
     EmbeddedCluster cluster = new EmbeddedCluster(spec);
     boolean started = false;
     try {
