@@ -3,10 +3,10 @@ package io.halcyon.sql.pgoutput;
 import io.halcyon.sql.pgoutput.UniqueKeys.Moved;
 import io.halcyon.sql.pgoutput.UniqueKeys.Span;
 import io.halcyon.sql.table.dml.ExclusionEntries;
+import io.halcyon.sql.table.dml.ExclusionEntries.Change;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,8 +21,6 @@ final class ExclusionConflicts {
   /// Under `<>`, every update may conflict with every other.
   private static final int CONFLICTS_MAX = 2_000_000;
 
-  private record Owned(Span span, int update) {}
-
   private final Runnable onProgress;
   private final Map<Integer, LongStream.Builder> awaited = new HashMap<>();
   private final BitSet unknown = new BitSet();
@@ -34,10 +32,12 @@ final class ExclusionConflicts {
 
   /// Returns the updates with keys in place of their spans.
   static List<Moved> asKeys(List<Moved> updates, Runnable onProgress) {
-    Map<ExclusionEntries, List<Owned>> byIndex = new LinkedHashMap<>();
+    Map<ExclusionEntries, List<Change>> byIndex = new LinkedHashMap<>();
     for (int i = 0; i < updates.size(); i++) {
       for (Span span : updates.get(i).spans()) {
-        byIndex.computeIfAbsent(span.index(), _ -> new ArrayList<>()).add(new Owned(span, i));
+        byIndex
+            .computeIfAbsent(span.index(), _ -> new ArrayList<>())
+            .add(new Change(span.entry(), span.taken(), i));
       }
     }
     ExclusionConflicts found = new ExclusionConflicts(onProgress);
@@ -45,23 +45,17 @@ final class ExclusionConflicts {
     return IntStream.range(0, updates.size()).mapToObj(i -> found.keys(i, updates.get(i))).toList();
   }
 
-  private void sweep(ExclusionEntries index, List<Owned> entries) {
-    entries.sort(Comparator.comparing(each -> each.span().entry().key(), Arrays::compareUnsigned));
-    List<Owned> released = new ArrayList<>();
-    List<Owned> taken = new ArrayList<>();
-    for (Owned next : entries) {
-      onProgress.run();
-      boolean takes = next.span().taken();
-      List<Owned> others = takes ? released : taken;
-      others.removeIf(each -> index.isPassed(each.span().entry(), next.span().entry()));
-      for (Owned other : others) {
-        if (other.update() != next.update()
-            && index.areConflicting(other.span().entry(), next.span().entry())) {
-          add((takes ? next : other).update(), (takes ? other : next).update());
-        }
-      }
-      (takes ? taken : released).add(next);
-    }
+  private void sweep(ExclusionEntries index, List<Change> changes) {
+    var _ =
+        index.sweep(
+            changes,
+            onProgress,
+            (taken, released) -> {
+              if (taken.order() != released.order()) {
+                add(taken.order(), released.order());
+              }
+              return true;
+            });
   }
 
   private void add(int waiter, int releaser) {

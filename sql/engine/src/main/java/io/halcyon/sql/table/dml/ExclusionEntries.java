@@ -13,7 +13,9 @@ import io.halcyon.sql.value.Range;
 import io.halcyon.sql.value.Ranges;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Decodes the keys of an exclusion constraint's index, and tells which of them conflict. Entries
@@ -34,6 +36,11 @@ public final class ExclusionEntries {
       return ((Ranges) others.getFirst()).hull();
     }
   }
+
+  /// An entry that is taken or released.
+  ///
+  /// @param order when, among the other changes
+  public record Change(Entry entry, boolean taken, int order) {}
 
   public ExclusionEntries(EntryLayout layout) {
     this.layout = layout;
@@ -56,7 +63,7 @@ public final class ExclusionEntries {
   }
 
   /// Returns whether an entry can conflict neither with a later one nor with any after that.
-  public boolean isPassed(Entry earlier, Entry later) {
+  boolean isPassed(Entry earlier, Entry later) {
     return !earlier.group().equals(later.group())
         || (byStart && earlier.span().isBefore(later.span()));
   }
@@ -92,7 +99,33 @@ public final class ExclusionEntries {
     return new Entry(key, new Bytes(Arrays.copyOf(key, groupEnd)), others);
   }
 
-  public boolean areConflicting(Entry one, Entry other) {
+  /// Passes each taken entry and each released one that conflicts with it, by a sweep in key order.
+  ///
+  /// @param goesOn gets the taken and the released entry
+  /// @return the taken entry at which the sweep stopped, if it did
+  public @Nullable Change sweep(
+      List<Change> changes, Runnable onProgress, BiPredicate<Change, Change> goesOn) {
+    List<Change> sorted = new ArrayList<>(changes);
+    sorted.sort(Comparator.comparing(each -> each.entry().key(), Arrays::compareUnsigned));
+    List<Change> taken = new ArrayList<>();
+    List<Change> released = new ArrayList<>();
+    for (Change next : sorted) {
+      onProgress.run();
+      List<Change> others = next.taken() ? released : taken;
+      others.removeIf(each -> isPassed(each.entry(), next.entry()));
+      for (Change other : others) {
+        Change taker = next.taken() ? next : other;
+        if (areConflicting(other.entry(), next.entry())
+            && !goesOn.test(taker, next.taken() ? other : next)) {
+          return taker;
+        }
+      }
+      (next.taken() ? taken : released).add(next);
+    }
+    return null;
+  }
+
+  boolean areConflicting(Entry one, Entry other) {
     boolean all = one.group().equals(other.group());
     for (int i = 0; all && i < one.others().size(); i++) {
       Object left = one.others().get(i);
