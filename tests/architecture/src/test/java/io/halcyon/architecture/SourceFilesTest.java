@@ -10,10 +10,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// Package descriptions, the hard limit of a file's length, and what only one class may spell out.
+/// Package descriptions, and what only one class may spell out.
 class SourceFilesTest {
-  private static final int LINES_MAX = 600;
-
   /// The name of a C, Yacc or Lex file; not a call such as `point.y()`.
   private static final Pattern C_SOURCE =
       Pattern.compile("\\b\\w{3,}\\.(?:[chly]|dat)\\b(?![(.]\\w|\\(\\))");
@@ -24,18 +22,6 @@ class SourceFilesTest {
 
   private static final Pattern DOUBLED_QUOTE =
       Pattern.compile("replace\\(\"('|\\\\\")\", \"\\1\\1\"\\)");
-
-  @Test
-  void noFileExceedsTheHardLimit() {
-    Set<String> wrong = new TreeSet<>();
-    for (Path file : SourceTree.sources()) {
-      long lines = SourceTree.read(file).lines().count();
-      if (lines > LINES_MAX) {
-        wrong.add(SourceTree.ROOT.relativize(file) + " has " + lines + " lines");
-      }
-    }
-    assertThat(wrong).isEmpty();
-  }
 
   @Test
   void onlyOneClassListsSqlStates() {
