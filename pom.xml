@@ -36,6 +36,7 @@
     <module>clients/testkit</module>
     <module>clients/testcontainers</module>
     <module>tools/bench</module>
+    <module>tools/bench/dev</module>
     <module>tools/cli</module>
     <module>tests/cluster</module>
     <module>tests/architecture</module>
@@ -108,7 +109,6 @@
     <!-- The platform of JUnit 5.10, the oldest that the testkit is tested on. -->
     <junit5-platform.version>1.10.3</junit5-platform.version>
     <assertj.version>3.27.7</assertj.version>
-    <jmh.version>1.37</jmh.version>
     <pcollections.version>5.0.0</pcollections.version>
     <selenium.version>4.55.0</selenium.version>
     <testcontainers.version>2.0.5</testcontainers.version>
@@ -278,7 +278,7 @@
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <!-- Reads the sources of subscriptions; also the peer of `bench transfer`, and a client in tests. BSD-2-Clause. -->
       <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${postgresql.version}</version></dependency>
-      <!-- The data generator and queries of `bench tpch`. Apache-2.0. -->
+      <!-- The data generator and queries of `tools/bench/run tpch`. Apache-2.0. -->
       <dependency>
         <groupId>io.trino.tpch</groupId><artifactId>tpch</artifactId><version>${tpch.version}</version>
         <exclusions><exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion></exclusions>
@@ -303,8 +303,6 @@
       <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>${japicmp.version}</version></dependency>
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><version>${testcontainers.version}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
-      <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
-      <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>proto</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>core</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
@@ -333,6 +331,7 @@
       <dependency><groupId>io.halcyon</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>cli</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>bench</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.halcyon</groupId><artifactId>bench-dev</artifactId><version>${project.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
 

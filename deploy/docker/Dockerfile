@@ -7,7 +7,7 @@
 ARG BASE_IMAGE=eclipse-temurin:25-jre
 FROM ${BASE_IMAGE}
 
-# With lib/bench, which only `halcyon bench` loads; .dockerignore leaves out lib/chaos.
+# .dockerignore leaves out lib/chaos.
 COPY tools/cli/target/lib/ /opt/halcyon/lib/
 COPY halcyon /opt/halcyon/bin/halcyon
 COPY deploy/config/ /opt/halcyon/config/

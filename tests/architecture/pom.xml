@@ -13,7 +13,7 @@
   <dependencies>
     <dependency><groupId>io.halcyon</groupId><artifactId>core</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>cli</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.halcyon</groupId><artifactId>bench</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.halcyon</groupId><artifactId>bench-dev</artifactId><scope>test</scope></dependency>
     <dependency>
       <!-- Only so that it is built before ReleasedApiTest reads its classes. -->
       <groupId>io.halcyon</groupId><artifactId>testcontainers</artifactId><version>${project.version}</version><type>pom</type>

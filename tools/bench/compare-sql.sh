@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # compare-sql.sh - SQL on Halcyon, in each shard layout, and on PostgreSQL 15 with a synchronous standby, one after the
 # other in one run. pgbench sends the statements of STEP.sql, prepared; `tpcb` is pgbench's own, and `tpcc` is
-# `halcyon bench tpcc` under SERIALIZABLE. It also reports each fresh cluster's first minute, and its memory.
+# `run tpcc` under SERIALIZABLE. It also reports each fresh cluster's first minute, and its memory.
 # STEPS may also name `sysbench` (its oltp_read_write), `tpch`, and `failover`, which always runs last.
 #
 #   tools/bench/compare-sql.sh
@@ -44,6 +44,7 @@ for step in $steps; do
   schemas[$directory/schema.sql]=1
   mix+=(-f "$directory/$step.sql")
 done
+[[ $steps != *tpc[ch]* ]] || "$bench/run" build
 
 placements_of() { [[ $1 != *-* ]] || tr + ' ' <<<"${1#*-}"; }
 
@@ -81,11 +82,11 @@ tpcc_rate() { # prints new orders a second, if the consistency conditions hold
   local options log=$work/tpcc-$target.txt
   read -ra options <<<"${TPCC_OPTIONS:---warehouses 2 --terminals 8}"
   if [ -n "${TPCC_CACHED:-}" ] && [ "$target" != postgres ]; then
-    limited "$halcyon" bench tpcc --url "jdbc:$url" "${options[@]}" --duration 0 >&2 &&
+    limited "$bench/run" tpcc --url "jdbc:$url" "${options[@]}" --duration 0 >&2 &&
       sql -c "ALTER TABLE tpcc.$TPCC_CACHED SET (cached = on)" || return
     options+=(--no-load)
   fi
-  limited "$halcyon" bench tpcc --url "jdbc:$url" "${options[@]}" \
+  limited "$bench/run" tpcc --url "jdbc:$url" "${options[@]}" \
     --warm-up "$(warm_up_seconds "${TPCC_WARM_UP:-30}")" --duration "${TPCC_DURATION:-30}" | tee "$log" >&2 &&
     awk '/new orders per minute/ { print $1 / 60, 0 }' "$log"
 }
@@ -112,7 +113,7 @@ sysbench_rate() { # prints transactions a second, and the number that sysbench h
 tpch_rate() { # prints the reciprocal of the geometric mean of the queries' times
   local options log=$work/tpch-$target.txt
   read -ra options <<<"${TPCH_OPTIONS:---scale 0.1 --warm-up-runs 3}"
-  limited "$halcyon" bench tpch --url "jdbc:$url" "${options[@]}" | tee "$log" >&2 &&
+  limited "$bench/run" tpch --url "jdbc:$url" "${options[@]}" | tee "$log" >&2 &&
     awk -F'|' '$2 ~ /Q[0-9]/ { logs += log($4 > 0.05 ? $4 : 0.05); n++ } END { if (n) print 1000 / exp(logs / n), 0 }' "$log"
 }
 

@@ -13,6 +13,7 @@
 # SHARDS (3), HALCYON (./halcyon), BENCH_WORK, SYSTEMS ("halcyon etcd"; either alone is possible).
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 begin kv
+"$bench/run" build
 flags=${CLUSTER_FLAGS:-}
 [[ $flags == *--shards* ]] || flags+=" --shards ${SHARDS:-3}"
 steps=${STEPS:-put:1,put:32,put:128,get:1,get:32,get:128,ycsb-a:32,ycsb-a:128,ycsb-b:32,ycsb-b:128}
@@ -68,4 +69,4 @@ measure_etcd() {
 : >"$run"
 for _ in $(seq "${ROUNDS:-1}"); do for_each_system "halcyon etcd"; done
 cat "$run" >>"$BENCH_WORK/results.jsonl"
-summarize ratios "$run" --base etcd
+"$bench/run" summarize ratios "$run" --base etcd

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# everyday.sh SUITE [OPTION...] - `halcyon bench everyday` on three nodes with three shards, beside PostgreSQL 15 with
+# everyday.sh SUITE [OPTION...] - `run everyday` on three nodes with three shards, beside PostgreSQL 15 with
 # a synchronous standby. SUITE is a folder of tools/bench/sql, or a path; the options go to the command.
 #
 #   tools/bench/everyday.sh helpdesk
@@ -12,9 +12,9 @@ suite=$1
 [ -d "$suite" ] || suite=$bench/sql/$1
 [ -d "$suite" ] || usage_error "there is no suite $1"
 begin everyday
+"$bench/run" build
 
 start_cluster --nodes 3 --shards "${SHARDS:-3}"
 halcyon_url=$url
 start_peer postgres
-# This tree's command, which an older build under test may lack.
-"$root/halcyon" bench everyday "$suite" --url "jdbc:$halcyon_url" --router "$routers" --postgres "jdbc:$url" "${@:2}"
+"$bench/run" everyday "$suite" --url "jdbc:$halcyon_url" --router "$routers" --postgres "jdbc:$url" "${@:2}"

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# isolation.sh - how far one slow node, disk or statement delays the rest: every figure beside its target.
+# isolation.sh - how far one slow node or statement delays the rest: every figure beside its target.
 #
 # It starts PostgreSQL 15 with two synchronous standbys as the reference for large statements, and runs
-# `halcyon bench isolation`, which starts its own clusters. Arguments go to that command; see --help.
+# `run isolation`, which starts its own clusters. Arguments go to that command; see --help.
 #
 #   tools/bench/isolation.sh
-#   tools/bench/isolation.sh --parts follower,leader
+#   tools/bench/isolation.sh --parts leader
 #   tools/bench/isolation.sh --parts large --rows 100000,300000 --statements delete
 #   HALCYON=/opt/halcyon/bin/halcyon tools/bench/isolation.sh    # measures another build
 #
@@ -14,6 +14,7 @@
 # Cutting a node off needs root, iproute2 and iptables. The default sizes need about 24 GB of memory.
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 begin isolation
+"$bench/run" build
 options=(--launcher "$halcyon" --work "$work")
 
 lease=${TIMESTAMP_LEASE-200ms}
@@ -21,7 +22,7 @@ lease=${TIMESTAMP_LEASE-200ms}
 
 needs_postgres() {
   [[ ${SYSTEMS:-postgres} == *postgres* && $* != *--help* && $* != *--postgres* ]] &&
-    [[ $* != *--parts* || $* =~ --parts[\ =][a-z,]*(large|huge) ]]
+    [[ $* != *--parts* || $* =~ --parts[\ =][a-z,]*large ]]
 }
 
 if needs_postgres "$@"; then
@@ -30,5 +31,5 @@ if needs_postgres "$@"; then
 fi
 # The client shares the machine with the servers, so it gets a small heap and the cheap compiler. It runs as a job, so
 # that it is told to stop its servers when this script is.
-HALCYON_JAVA_OPTS="-Xmx512m -XX:TieredStopAtLevel=1" "$root/halcyon" bench isolation "${options[@]}" "$@" &
+HALCYON_JAVA_OPTS="-Xmx512m -XX:TieredStopAtLevel=1" "$bench/run" isolation "${options[@]}" "$@" &
 wait $!

@@ -8,8 +8,8 @@ bench=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(cd "$bench/../.." && pwd)
 halcyon=${HALCYON:-$root/halcyon}
 export BENCH_WORK=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}
-# The pgbench scripts that `halcyon bench compare` also has built in.
-basic_sql=$bench/src/main/resources/io/halcyon/bench/sql
+# The pgbench scripts that `run compare` also has built in.
+basic_sql=$bench/dev/src/main/resources/io/halcyon/bench/sql
 
 usage_error() {
   echo "$*" >&2
@@ -138,6 +138,3 @@ table() { # column titles
     { for (i = 1; i <= columns; i++) printf "| %s ", $i; print "|" }
     NR == 1 { for (i = 1; i <= columns; i++) printf (i == 1 ? "|---" : "|--:"); print "|" }'
 }
-
-# Runs this tree's `halcyon bench summarize`, which an older build under test may lack.
-summarize() { "$root/halcyon" bench summarize "$@"; }

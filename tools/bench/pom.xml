@@ -8,44 +8,19 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>bench</artifactId>
-  <description>Load generator, raw limits and JMH microbenchmarks.</description>
+  <description>The load generator of halcyon bench.</description>
 
   <dependencies>
     <dependency><groupId>io.halcyon</groupId><artifactId>client</artifactId></dependency>
-    <dependency><groupId>io.halcyon</groupId><artifactId>raft-storage</artifactId></dependency>
-    <dependency><groupId>io.halcyon</groupId><artifactId>testkit</artifactId></dependency>
-    <dependency><groupId>io.halcyon</groupId><artifactId>node</artifactId></dependency>
-    <dependency><groupId>io.halcyon</groupId><artifactId>sql</artifactId></dependency>
-    <dependency><groupId>io.halcyon</groupId><artifactId>chaos</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
-    <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
-    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId></dependency>
-    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
-    <dependency><groupId>io.trino.tpch</groupId><artifactId>tpch</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>core</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava-jre.version}</version></dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <annotationProcessorPaths combine.children="append">
-            <path><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></path>
-          </annotationProcessorPaths>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

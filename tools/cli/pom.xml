@@ -25,8 +25,7 @@
     <dependency><groupId>io.halcyon</groupId><artifactId>checker</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>verify</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>chaos</artifactId></dependency>
-    <!-- With its libraries in lib/bench, on the class path of `halcyon bench` only. -->
-    <dependency><groupId>io.halcyon</groupId><artifactId>bench</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>io.halcyon</groupId><artifactId>bench</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
@@ -120,20 +119,6 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/jars</outputDirectory>
-              <overWriteReleases>false</overWriteReleases>
-              <overWriteSnapshots>true</overWriteSnapshots>
-              <silent>true</silent>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- Becomes lib/bench: bench, and the libraries that nothing else needs. -->
-            <id>bench-jars</id>
-            <phase>package</phase>
-            <goals><goal>copy-dependencies</goal></goals>
-            <configuration>
-              <includeScope>provided</includeScope>
-              <excludeArtifactIds>kafka-clients</excludeArtifactIds>
-              <outputDirectory>${project.build.directory}/jars/bench</outputDirectory>
               <overWriteReleases>false</overWriteReleases>
               <overWriteSnapshots>true</overWriteSnapshots>
               <silent>true</silent>

@@ -90,7 +90,7 @@ final class Rules {
   static final ArchRule ROCKSDB =
       noClasses()
           .that()
-          .resideOutsideOfPackages("io.halcyon.raftstorage.engine..", BENCH)
+          .resideOutsideOfPackage("io.halcyon.raftstorage.engine..")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("org.rocksdb..")
@@ -99,8 +99,7 @@ final class Rules {
   static final ArchRule RATIS =
       noClasses()
           .that()
-          .resideOutsideOfPackages(
-              "io.halcyon.raftstorage.ratis..", "io.halcyon.bench.raw", "io.halcyon.chaos.agent")
+          .resideOutsideOfPackages("io.halcyon.raftstorage.ratis..", "io.halcyon.chaos.agent")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("org.apache.ratis..")

@@ -49,8 +49,9 @@ final class SourceTree {
               Map.entry("tools/checker", Set.of("lib/core")),
               Map.entry("tools/verify", Set.of("clients/java", "tools/checker")),
               Map.entry("tools/chaos", Set.of("tools/verify")),
-              Map.entry("tools/bench", Set.of("clients/testkit", "tools/chaos")),
-              Map.entry("tools/cli", Set.of("tools/backup", "tools/bench"))));
+              Map.entry("tools/bench", Set.of("clients/java")),
+              Map.entry("tools/bench/dev", Set.of("sql/syntax", "tools/bench", "tools/chaos")),
+              Map.entry("tools/cli", Set.of("clients/testkit", "tools/bench", "tools/chaos"))));
 
   /// The modules that contain only tests. They may use any other module.
   static final List<String> TEST_MODULES =

@@ -1,16 +1,5 @@
 package io.halcyon.bench;
 
-import io.halcyon.bench.compare.CompareCommand;
-import io.halcyon.bench.databases.DatabasesCommand;
-import io.halcyon.bench.drivers.DriversCommand;
-import io.halcyon.bench.everyday.EverydayCommand;
-import io.halcyon.bench.isolation.IsolationCommand;
-import io.halcyon.bench.scaleout.ScaleOutCommand;
-import io.halcyon.bench.summary.SummarizeCommand;
-import io.halcyon.bench.tenants.TenantsCommand;
-import io.halcyon.bench.tpcc.TpccCommand;
-import io.halcyon.bench.tpch.TpchCommand;
-import io.halcyon.bench.vector.VectorCommand;
 import io.halcyon.rpc.tls.Tls;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -23,31 +12,10 @@ import picocli.CommandLine.Spec;
 /// The `bench` command; the `halcyon` command mounts it.
 @Command(
     name = "bench",
-    description = BenchCommand.DESCRIPTION,
+    description = "Measure a running cluster.",
     mixinStandardHelpOptions = true,
-    subcommands = {
-      CompareCommand.class,
-      DriversCommand.class,
-      DatabasesCommand.class,
-      KvCommand.class,
-      TransferCommand.class,
-      TpccCommand.class,
-      TpchCommand.class,
-      EverydayCommand.class,
-      VectorCommand.class,
-      IsolationCommand.class,
-      TenantsCommand.class,
-      ScaleOutCommand.class,
-      RawCommand.class,
-      TlsCommand.class,
-      JmhCommand.class,
-      SummarizeCommand.class
-    })
+    subcommands = {KvCommand.class, TransferCommand.class})
 public final class BenchCommand implements Runnable {
-  /// A constant, so that `halcyon --help` can show it without loading this class.
-  public static final String DESCRIPTION =
-      "Measure a running cluster, the limits of this machine, or parts of Halcyon.";
-
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override
@@ -69,10 +37,5 @@ public final class BenchCommand implements Runnable {
       }
     }
     return bench;
-  }
-
-  /// Runs the command standalone.
-  public static void main(String[] arguments) {
-    System.exit(new CommandLine(new BenchCommand()).setExpandAtFiles(false).execute(arguments));
   }
 }

@@ -61,13 +61,6 @@ final class EnumOptionConverters {
     }
   }
 
-  static final class Parts implements ITypeConverter<RawCommand.Part> {
-    @Override
-    public RawCommand.Part convert(String name) {
-      return of(RawCommand.Part.class, name);
-    }
-  }
-
   static final class Distributions implements ITypeConverter<KeyDistribution> {
     @Override
     public KeyDistribution convert(String name) {

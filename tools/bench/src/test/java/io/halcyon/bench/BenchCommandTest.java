@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class BenchCommandTest {
@@ -23,7 +21,7 @@ class BenchCommandTest {
   @Test
   void withoutASubcommandItShowsHowToUseIt() {
     assertThat(run()).isZero();
-    assertThat(out.toString()).contains("kv").contains("transfer").contains("raw").contains("jmh");
+    assertThat(out.toString()).contains("kv", "transfer");
   }
 
   @Test
@@ -49,48 +47,5 @@ class BenchCommandTest {
         .contains("no reads to lock by")
         .contains("one-shot transactions are serializable")
         .contains("--target postgres needs --url");
-  }
-
-  @Test
-  void aWrongComparisonOfDriversIsRefusedBeforeAnyServerStarts() {
-    assertThat(run("drivers", "--workloads", "point,fly")).isEqualTo(2);
-    assertThat(run("drivers", "--callers", "0")).isEqualTo(2);
-    assertThat(run("drivers", "--launcher", "absent")).isEqualTo(2);
-    assertThat(err.toString())
-        .contains("unknown workload fly", "--callers must be 1 to 500", "cannot execute absent");
-  }
-
-  @Test
-  void aWrongComparisonIsRefusedBeforeAnyServerStarts() {
-    assertThat(run("compare", "--baseline", "absent", "--workloads", "put,fly")).isEqualTo(2);
-    assertThat(run("compare", "--baseline", "absent", "--rounds", "0")).isEqualTo(2);
-    assertThat(run("compare", "--baseline", "absent", "--script", "absent.sql")).isEqualTo(2);
-    assertThat(run("compare", "--baseline", "absent")).isEqualTo(2);
-    assertThat(err.toString())
-        .contains("unknown workload fly")
-        .contains("--rounds must be at least 1")
-        .contains("cannot read absent.sql")
-        .contains("--baseline: cannot execute absent");
-  }
-
-  @Test
-  void aWrongScaleOutRunIsRefusedBeforeAnyServerStarts() {
-    assertThat(run("scale-out", "--launcher", "absent", "--workloads", "fly")).isEqualTo(2);
-    assertThat(run("scale-out", "--launcher", "absent", "--databases", "0")).isEqualTo(2);
-    assertThat(
-            run("scale-out", "--launcher", "absent", "--suites", "rates", "--workloads", "large"))
-        .isEqualTo(2);
-    assertThat(err.toString())
-        .contains("but was 'fly'")
-        .contains("--databases and --rate-per-node must be at least 1")
-        .contains("the suite rates needs one of [point, lines, page, newest, update, order]");
-  }
-
-  @Test
-  void theDiskIsMeasuredAndNothingIsLeftBehind(@TempDir Path directory) {
-    assertThat(run("raw", "--dir", directory.toString(), "--parts", "fsync", "--seconds", "0.05"))
-        .isZero();
-    assertThat(out.toString()).contains("| fdatasync, 4 KiB appended |");
-    assertThat(directory).isEmptyDirectory();
   }
 }

@@ -1,5 +1,6 @@
 package io.halcyon.cli;
 
+import io.halcyon.bench.BenchCommand;
 import io.halcyon.cli.admin.AdminCommand;
 import io.halcyon.cli.admin.DoctorCommand;
 import io.halcyon.cli.audit.AuditCommand;
@@ -9,6 +10,7 @@ import io.halcyon.cli.certificate.CertificateCommand;
 import io.halcyon.cli.chaos.ChaosCommand;
 import io.halcyon.cli.chaos.InProcessCommands;
 import io.halcyon.cli.cluster.ClusterCommand;
+import io.halcyon.cli.connection.TlsOptions;
 import io.halcyon.cli.dataset.DataSetCommand;
 import io.halcyon.cli.demo.DemoCommand;
 import io.halcyon.cli.feed.FeedCommand;
@@ -93,7 +95,7 @@ public final class HalcyonCommand implements Runnable {
     all.put("router", () -> new RouterCommand(terminal));
     all.put("config", () -> new ConfigCommand(terminal));
     all.put("dataset", () -> new DataSetCommand(terminal));
-    all.put("bench", OptionalBenchCommand::line);
+    all.put("bench", () -> BenchCommand.line(TlsOptions::new, TlsOptions::open));
     all.put("version", () -> new VersionCommand(terminal));
     return all;
   }

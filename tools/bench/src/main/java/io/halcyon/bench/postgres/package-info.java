@@ -1,6 +1,5 @@
-/// Targets of the load generator that speak PostgreSQL's protocol, through JDBC: {@link
-/// io.halcyon.bench.postgres.PostgresTransfers}, and {@link
-/// io.halcyon.bench.postgres.ScriptSessions} for pgbench's scripts.
+/// The target of `bench transfer` that speaks PostgreSQL's protocol, through JDBC: {@link
+/// io.halcyon.bench.postgres.PostgresTransfers}.
 @NullMarked
 package io.halcyon.bench.postgres;
 

@@ -2,7 +2,6 @@ package io.halcyon.cli.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.testing.ChildJvm;
 import io.halcyon.rpc.tls.PemFiles;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
@@ -25,9 +24,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 
-/// The order of Halcyon's jars on a class path does not matter, and the benchmarks are not among
-/// the servers' jars. Maven runs this after packaging, which is why its name does not end in
-/// `Test`.
+/// The order of Halcyon's jars on a class path does not matter, and the developers' benchmarks are
+/// not among them. Maven runs this after packaging, which is why its name does not end in `Test`.
 class PackagedJarsCheck {
   private static final String SUFFIX =
       "-" + Objects.requireNonNull(System.getProperty("halcyon.version")) + ".jar";
@@ -85,40 +83,10 @@ class PackagedJarsCheck {
   }
 
   @Test
-  void benchmarksAndTheirLibrariesAreNotOnTheServersClassPath() throws IOException {
-    List<String> benchOnly =
-        List.of("bench", "commons-math3", "jmh-core", "jopt-simple", "ratis-grpc", "tpch");
-
+  void theDevelopersBenchmarksAndKafkasClientAreNotShipped() throws IOException {
     assertThat(artifacts(classPath()))
-        .contains("node", "router", "postgresql")
-        .doesNotContainAnyElementsOf(benchOnly)
-        .doesNotContain("kafka-clients");
-    assertThat(artifacts(benchJars())).containsExactlyInAnyOrderElementsOf(benchOnly);
-  }
-
-  @Test
-  void helpListsBenchWithoutItsJarsAndBenchRunsWithThem() throws Exception {
-    List<Path> withBench = Stream.concat(classPath().stream(), benchJars().stream()).toList();
-
-    assertThat(halcyon(classPath(), 0, "--help")).containsPattern("bench +Measure");
-    assertThat(halcyon(classPath(), 1, "bench", "kv", "--keys", "1")).contains("lib/bench");
-    assertThat(halcyon(withBench, 0, "bench", "kv", "--help")).contains("--workload", "--tls-ca");
-  }
-
-  /// Runs the command in a new JVM, and returns its output.
-  private static String halcyon(List<Path> jars, int exitCode, String... arguments)
-      throws IOException, InterruptedException {
-    String classPath = String.join(File.pathSeparator, jars.stream().map(Path::toString).toList());
-    ChildJvm.Result result =
-        ChildJvm.of(classPath, "io.halcyon.cli.Main").arguments(arguments).run();
-    assertThat(result.exitCode()).as(result.output()).isEqualTo(exitCode);
-    return result.output();
-  }
-
-  private static List<Path> benchJars() throws IOException {
-    try (Stream<Path> jars = Files.list(Path.of("target", "jars", "bench"))) {
-      return jars.toList();
-    }
+        .contains("node", "router", "postgresql", "bench")
+        .doesNotContain("bench-dev", "tpch", "ratis-grpc", "kafka-clients");
   }
 
   /// Returns the names of jars without their versions.
