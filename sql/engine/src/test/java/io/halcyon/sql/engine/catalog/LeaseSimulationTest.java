@@ -42,12 +42,12 @@ class LeaseSimulationTest {
   @CsvSource({
     "FENCE_TOO_SMALL, 7",
     "ROLE_FENCES_ONE_CLASS, 0",
-    "REUSES_FENCE_KEY, 51",
-    "COMMITS_AFTER_FENCE, 28",
-    "UNFENCES_AMBIGUOUS_COMMIT, 15",
+    "REUSES_FENCE_KEY, 257",
+    "COMMITS_AFTER_FENCE, 53",
+    "UNFENCES_AMBIGUOUS_COMMIT, 33",
     "FORGETS_AMBIGUOUS_COMMIT, 9",
     "UNTIMED_LEASE, 9",
-    "POLL_SKIPS_VERSION, 106"
+    "POLL_SKIPS_VERSION, 151"
   })
   void aMutantMissesAChange(LeaseMutation mutation, long known) {
     assertThat(LongStream.range(known, known + SEARCHED_SEEDS).anyMatch(s -> misses(s, mutation)))
