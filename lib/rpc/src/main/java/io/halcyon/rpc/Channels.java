@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 /// Opens channels on the process's event loops. Callbacks of their calls run on the loops and must
 /// not block (blocking stubs are fine: they wait on the caller's thread).
 public final class Channels {
-  private static final int CONNECT_MILLIS_MAX = 5_000;
+  /// TCP repeats its first packet after a second, and then ever more rarely. A new attempt notices
+  /// the end of a partition sooner. The handshakes of TLS and HTTP/2 do not count.
+  private static final int CONNECT_MILLIS_MAX = 2_000;
+
   private static final Executor REDIAL =
       CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS);
 
@@ -43,13 +46,17 @@ public final class Channels {
     if (substitutes != null) {
       return substitutes.channel(address);
     }
-    NettyChannelBuilder builder = configured(address, config, loops.group(), loops);
+    UnansweredCalls unanswered = new UnansweredCalls();
+    NettyChannelBuilder builder =
+        configured(address, config, loops.group(), loops, unanswered::onReceived)
+            .intercept(unanswered);
     if (loops.addresses() == null) {
       // This is a client. Without a retry policy, gRPC retries only calls that no server has seen,
       // such as a call on a connection that just reached its maximum age.
       builder.enableRetry();
     }
     ManagedChannel channel = builder.build();
+    unanswered.attach(channel);
     keepDialling(channel);
     return channel;
   }
@@ -71,13 +78,17 @@ public final class Channels {
   /// Opens a channel whose connections all live on one loop, for a stream that has its own {@link
   /// KeepAliveMonitor}. gRPC's keepalive has a fixed timeout, and must not end the stream first.
   static ManagedChannel openOn(EventLoop loop, EventLoops loops, String address) {
-    return configured(address, ChannelConfig.DEFAULT, loop, loops)
+    return configured(address, ChannelConfig.DEFAULT, loop, loops, () -> {})
         .keepAliveTimeout(1, TimeUnit.MINUTES)
         .build();
   }
 
   private static NettyChannelBuilder configured(
-      String address, ChannelConfig config, EventLoopGroup group, EventLoops loops) {
+      String address,
+      ChannelConfig config,
+      EventLoopGroup group,
+      EventLoops loops,
+      Runnable onReceived) {
     NettyChannelBuilder builder = builder(address, loops.addresses());
     Tls tls = loops.tls();
     if (tls == null) {
@@ -89,7 +100,7 @@ public final class Channels {
       }
     }
     return builder
-        .channelFactory(loops.sockets(), InetSocketAddress.class)
+        .channelFactory(() -> loops.watchedSocket(onReceived), InetSocketAddress.class)
         .eventLoopGroup(group)
         .withOption(ChannelOption.TCP_NODELAY, true)
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)

@@ -290,6 +290,7 @@ final class ClientStreams {
     if (current != null) {
       ended(current, "nothing heard for " + config.silenceMax().toMillis() + " ms");
       current.cancel("peer is silent", null);
+      channel.enterIdle(); // the connection may stay in TCP's backoff long after a partition
     }
   }
 

@@ -33,6 +33,7 @@ public final class EventLoops implements AutoCloseable {
   private final @Nullable SslContext clientContext;
   private final @Nullable AddressBook addresses;
   private final ChannelFactory<NioSocketChannel> sockets;
+  private final SilentConnections silent = new SilentConnections();
 
   private final @Nullable Substitutes substitutes;
 
@@ -89,6 +90,13 @@ public final class EventLoops implements AutoCloseable {
   /// Returns the factory for the sockets of all outgoing connections of the process.
   public ChannelFactory<NioSocketChannel> sockets() {
     return sockets;
+  }
+
+  /// Creates the socket of a gRPC connection; see {@link SilentConnections#watch}.
+  NioSocketChannel watchedSocket(Runnable onReceived) {
+    NioSocketChannel socket = sockets.newChannel();
+    silent.watch(socket, onReceived);
+    return socket;
   }
 
   @Nullable AddressBook addresses() {
