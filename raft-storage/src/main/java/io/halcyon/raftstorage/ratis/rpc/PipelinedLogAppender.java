@@ -379,7 +379,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
     boolean heartbeat = request.getEntriesCount() == 0;
     resetHeartbeatTrigger();
     getFollower().updateLastRpcSendTime(heartbeat);
-    SentAppend sent = new SentAppend(request);
+    SentAppend sent = new SentAppend(request, getFollower().getMatchIndex());
     if (!heartbeat) {
       window.add(sent);
     }
@@ -484,7 +484,9 @@ final class PipelinedLogAppender extends LogAppenderBase {
       // snapshot fetch explains this rejection.
       snapshotNotice.beingFetched();
     }
-    if (sent.follows(replyNextIndex) && replyNextIndex <= getFollower().getMatchIndex()) {
+    if (sent.follows(replyNextIndex)
+        && sent.wasSentAfterAcknowledgementOf(replyNextIndex)
+        && replyNextIndex <= getFollower().getMatchIndex()) {
       forgetAcknowledgements(replyNextIndex);
     }
     rpc.counters().inconsistencies.increment();

@@ -10,9 +10,12 @@ final class SentAppend {
   private final long firstIndex;
   private final long afterPrevious;
   private final long bytes;
+  private final long matchIndex;
   private final Timestamp sentAt = Timestamp.currentTime();
 
-  SentAppend(AppendEntriesRequestProto request) {
+  /// @param matchIndex the last entry that the follower has acknowledged so far
+  SentAppend(AppendEntriesRequestProto request, long matchIndex) {
+    this.matchIndex = matchIndex;
     this.firstIndex =
         request.getEntriesCount() > 0
             ? request.getEntries(0).getIndex()
@@ -39,6 +42,12 @@ final class SentAppend {
   /// Returns whether the append follows an entry at or above an index.
   boolean follows(long index) {
     return afterPrevious > index;
+  }
+
+  /// Returns whether the follower had acknowledged an entry before the append was sent. Otherwise a
+  /// rejection may be older than the acknowledgement, even if it arrives later.
+  boolean wasSentAfterAcknowledgementOf(long index) {
+    return index <= matchIndex;
   }
 
   long bytes() {

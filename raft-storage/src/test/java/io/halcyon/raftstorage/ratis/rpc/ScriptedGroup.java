@@ -72,6 +72,7 @@ final class ScriptedGroup implements AutoCloseable {
   private final Map<NodeId, PeerTransport> transports = new ConcurrentHashMap<>();
   private final RaftServer server;
   final RaftServer.Division replica;
+  final RaftRpcCounters counters = new RaftRpcCounters();
 
   /// The replica's log, whose calls {@link #beforeLogCall} does not see.
   final RaftLog log;
@@ -101,7 +102,7 @@ final class ScriptedGroup implements AutoCloseable {
     RaftServerConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.ONE_MINUTE);
     RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("1KB"));
     HalcyonRpcType.select(
-        properties, parameters, transport(REPLICA), RaftRpcConfig.DEFAULT, new RaftRpcCounters());
+        properties, parameters, transport(REPLICA), RaftRpcConfig.DEFAULT, counters);
     List<RaftPeer> peers =
         Stream.of(REPLICA, LEADER, RIVAL)
             .map(node -> RaftPeer.newBuilder().setId(PeerNames.id(node)).build())
@@ -187,6 +188,21 @@ final class ScriptedGroup implements AutoCloseable {
                 && transport(REPLICA).connected(peer).isPresent());
   }
 
+  /// Makes a peer answer the appends and heartbeats of the replica, once that leads.
+  void onAppend(
+      NodeId peer,
+      Function<AppendEntriesRequestProto, CompletableFuture<AppendEntriesReplyProto>> replies) {
+    transport(peer)
+        .serve(
+            RaftCall.APPEND.service,
+            (_, body, responder) -> {
+              var _ =
+                  replies
+                      .apply(parse(AppendEntriesRequestProto.parser(), body))
+                      .thenAccept(reply -> responder.ok(new ProtoMessage(reply)));
+            });
+  }
+
   private void observeLog() throws ReflectiveOperationException {
     Object observed =
         Proxy.newProxyInstance(
@@ -201,8 +217,19 @@ final class ScriptedGroup implements AutoCloseable {
                 throw Objects.requireNonNull(e.getCause());
               }
             });
+    useLog(observed);
+  }
+
+  /// Makes the replica the leader. Its appenders need the real log, so {@link #beforeLogCall} ends.
+  void lead() throws ReflectiveOperationException {
+    useLog(log);
+    votes = _ -> CompletableFuture.completedFuture(true);
+    timeoutNow(LEADER, follow()).join();
+  }
+
+  private void useLog(Object used) throws ReflectiveOperationException {
     Object state = field(replica, "state").get(replica);
-    MemoizedSupplier<Object> supplier = MemoizedSupplier.valueOf(() -> observed);
+    MemoizedSupplier<Object> supplier = MemoizedSupplier.valueOf(() -> used);
     var _ = supplier.get();
     field(state, "log").set(state, supplier);
   }
