@@ -124,8 +124,7 @@ final class Leadership {
     for (Replica replica : node.replicas().all()) {
       if (replica.hasAbandonedTerm()) {
         // Only a new term settles the uncertain log, so any reachable replica may take over.
-        otherHosts(replica.shard()).stream()
-            .filter(this::isReachable)
+        reachableHosts(replica.shard()).stream()
             .findAny()
             .ifPresent(target -> transfer(replica, target));
       } else if (replica.isLeading()) {
@@ -184,12 +183,13 @@ final class Leadership {
     return now - lead.sinceNanos();
   }
 
-  /// Returns whether the connected process is the one that the cluster considers active. A transfer
-  /// to a dead node, or to one that has not joined yet, costs seconds without a leader. A process
-  /// that has rejoined stays connected under its first incarnation.
+  /// Returns whether the target is in contact, as the process that the cluster considers active. A
+  /// transfer to a node that is dead, cannot ask for votes or has not joined yet costs seconds
+  /// without a leader. A process that has rejoined stays connected under its first incarnation.
   private boolean isReachable(NodeId target) {
     return node.transport()
         .connected(target)
+        .filter(_ -> node.transport().isInContact(target))
         .flatMap(
             peer -> resources.view().node(target).filter(n -> n.getIncarnation() >= peer.number()))
         .isPresent();
@@ -303,7 +303,7 @@ final class Leadership {
 
   private boolean moveAway(Replica replica) {
     List<NodeId> behind = new ArrayList<>();
-    for (NodeId target : otherHosts(replica.shard())) {
+    for (NodeId target : reachableHosts(replica.shard())) {
       if (steps.isBehind(replica.shard(), target)) {
         behind.add(target);
       } else if (transferAndWait(replica, target)) {
@@ -330,7 +330,7 @@ final class Leadership {
     }
   }
 
-  private List<NodeId> otherHosts(ShardId shard) {
+  private List<NodeId> reachableHosts(ShardId shard) {
     ClusterView view = resources.view();
     return view.shard(shard).map(ShardRecord::getReplicasList).stream()
         .flatMap(List::stream)
@@ -341,7 +341,7 @@ final class Leadership {
             Comparator.comparing((NodeRecord n) -> !n.getSlow().isEmpty())
                 .thenComparing(leaderZoneFirst(shard)))
         .map(n -> new NodeId(n.getId()))
-        .filter(id -> !id.equals(node.identity().node()))
+        .filter(id -> !id.equals(node.identity().node()) && isReachable(id))
         .toList();
   }
 }

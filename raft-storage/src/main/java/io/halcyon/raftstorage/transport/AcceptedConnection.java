@@ -30,10 +30,10 @@ final class AcceptedConnection implements FrameSink {
   private final Outbox outbox;
   private final Consumer<NodeId> welcomed;
   private final MemoryPool requestMemory;
-  private @Nullable Incarnation from;
+  private volatile @Nullable Incarnation from;
   private long greetingHlc;
   private boolean clockAnswerScheduled;
-  private long lastReceivedNanos;
+  private volatile long lastReceivedNanos;
 
   /// @param welcomed called with the dialling node once its greeting is accepted
   AcceptedConnection(
@@ -102,6 +102,13 @@ final class AcceptedConnection implements FrameSink {
     if (outbox.framesSent() == framesBefore) {
       outbox.clock(false, Long.MAX_VALUE);
     }
+  }
+
+  /// Returns whether a node has dialled this connection, and has sent something since a time. Any
+  /// thread.
+  boolean heardSince(NodeId node, long nanos) {
+    Incarnation peer = from;
+    return peer != null && peer.node().equals(node) && lastReceivedNanos - nanos >= 0;
   }
 
   /// Closes the connection if it has been silent for too long.

@@ -11,6 +11,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.SingleThreadIoEventLoop;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -38,6 +39,10 @@ import org.slf4j.LoggerFactory;
 final class Peer {
   private static final Logger log = LoggerFactory.getLogger(Peer.class);
 
+  /// TCP repeats its first packet after a second, and then ever more rarely. A new attempt notices
+  /// the end of a partition sooner.
+  private static final Duration CONNECT_MAX = Duration.ofSeconds(2);
+
   private final PeerContext context;
   private final NodeId node;
   private final PeerAddresses addresses;
@@ -56,7 +61,7 @@ final class Peer {
   private int addressIndex;
   private int attempts;
   private long dialledNanos;
-  private long lastReceivedNanos;
+  private volatile long lastReceivedNanos;
 
   Peer(PeerContext context, NodeId node, PeerAddresses addresses, SingleThreadIoEventLoop loop) {
     this.context = context;
@@ -78,6 +83,11 @@ final class Peer {
   /// Any thread.
   @Nullable Incarnation connected() {
     return connected;
+  }
+
+  /// Returns whether the connection is up, and has received something since a time. Any thread.
+  boolean heardSince(long nanos) {
+    return connected != null && lastReceivedNanos - nanos >= 0;
   }
 
   /// Any thread.
@@ -182,13 +192,15 @@ final class Peer {
       return;
     }
     dialledNanos = context.clock.monotonicNanos();
-    var handshakeMillis = context.handshakeMillis();
+    long connectMillis = context.clock.stretch(CONNECT_MAX.toNanos()) / 1_000_000;
     ChannelFuture opened =
         new Bootstrap()
             .group(loop)
             .channelFactory(context.sockets)
             .option(ChannelOption.TCP_NODELAY, true)
-            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, handshakeMillis)
+            .option(
+                ChannelOption.CONNECT_TIMEOUT_MILLIS,
+                (int) Math.min(connectMillis, context.handshakeMillis()))
             .disableResolver()
             .handler(new Initializer())
             .connect(address);

@@ -175,6 +175,18 @@ public final class PeerTransport implements AutoCloseable {
     return known == null ? Optional.empty() : Optional.ofNullable(known.connected());
   }
 
+  /// Returns whether each of the two nodes has dialled the other, and neither connection has missed
+  /// a heartbeat. A connection stays {@link #connected} for seconds after its link has broken, and
+  /// says nothing about the peer's own requests.
+  public boolean isInContact(NodeId peer) {
+    long intervalNanos = context.config.keepAlive().toNanos() * slowdowns.sharedWith(peer);
+    long since = context.clock.monotonicNanos() - context.clock.stretch(2 * intervalNanos);
+    Peer dialled = peers.get(peer);
+    return dialled != null
+        && dialled.heardSince(since)
+        && accepted.values().stream().anyMatch(connection -> connection.heardSince(peer, since));
+  }
+
   /// Returns the {@link PhysicalClock#slowdown} that both this node and `peer` have. Heartbeats to
   /// that peer may be this many times less frequent.
   public int sharedSlowdown(NodeId peer) {

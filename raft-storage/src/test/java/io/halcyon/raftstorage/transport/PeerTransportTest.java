@@ -65,6 +65,36 @@ class PeerTransportTest {
   }
 
   @Test
+  void aPeerIsInContactOnlyWhileItHasDialledBackAndIsHeard() throws Exception {
+    PeerTransportConfig usual = TestPeers.CONFIG;
+    var patient =
+        new PeerTransportConfig(
+            usual.eventLoops(),
+            usual.frameBytesMax(),
+            usual.frameBytesTarget(),
+            usual.queueBytesMax(),
+            usual.inboundBytesMax(),
+            usual.reconnectMin(),
+            usual.reconnectMax(),
+            usual.handshakeTimeout(),
+            usual.keepAlive(),
+            Duration.ofHours(1),
+            usual.clockAnswerDelay());
+    PeerTransport a = peers.start("test", 1, 1, one, patient);
+    PeerTransport b = peers.start("test", 2, 1, two, patient);
+    a.open(TWO);
+    Eventually.holds("a connection", () -> a.connected(TWO).isPresent());
+    assertThat(a.isInContact(TWO)).isFalse();
+
+    b.open(a.self().node());
+    Eventually.holds("contact", () -> a.isInContact(TWO));
+
+    a.filter((_, _) -> false);
+    Eventually.holds("no contact", () -> !a.isInContact(TWO));
+    assertThat(a.connected(TWO)).isPresent();
+  }
+
+  @Test
   void messagesOfOneTurnShareAFrame() throws Exception {
     PeerTransport a = peers.start(1, 1, one);
     serveEcho(peers.start(2, 1, two));
