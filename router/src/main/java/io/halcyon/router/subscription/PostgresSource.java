@@ -55,7 +55,7 @@ public final class PostgresSource implements Source {
   private final ConnectionString target;
   private final String applicationName;
   private final AtomicLong received = new AtomicLong();
-  private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+  private final List<SourceSocket> sockets = new CopyOnWriteArrayList<>();
   private volatile boolean closed;
   private @Nullable Connection connection;
   private int version;
@@ -232,6 +232,8 @@ public final class PostgresSource implements Source {
                     // The driver would confirm positions that are not stored.
                     .withAutomaticFlush(false)
                     .start());
+    // Not for a copy, which would have to begin again.
+    sockets.forEach(SourceSocket::resetAfterPartition);
     return new SlotChanges(connection(), stream, halcyon, from, end);
   }
 
