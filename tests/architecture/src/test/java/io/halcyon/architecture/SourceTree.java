@@ -91,10 +91,7 @@ final class SourceTree {
     WRITTEN =
         all.that(
             DescribedPredicate.describe(
-                "are not generated",
-                type ->
-                    !moduleOf(type).equals("proto")
-                        && !type.getPackageName().endsWith(".jmh_generated")));
+                "are not generated", type -> !moduleOf(type).equals("proto")));
   }
 
   private SourceTree() {}
