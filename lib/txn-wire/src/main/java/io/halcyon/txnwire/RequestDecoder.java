@@ -95,7 +95,8 @@ final class RequestDecoder {
         PartDecoder.timestamp(lock.getReadAt()),
         MessageLimits.nonNegative(lock.getSequence(), "sequence"),
         lock.hasReadsIfLockedAndExisting() ? reads : ReadsIfLocked.NONE,
-        lock.getRemoves());
+        lock.getRemoves(),
+        PartDecoder.timestamp(lock.getReinsertedAfter()));
   }
 
   private static Request.Unlock unlock(TxnUnlock unlock) {

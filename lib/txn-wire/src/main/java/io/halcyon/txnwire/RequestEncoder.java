@@ -104,6 +104,7 @@ final class RequestEncoder {
         .setPolicy(PartEncoder.policy(lock.policy()))
         .setReadAt(lock.readAt())
         .setRemoves(lock.removes())
+        .setReinsertedAfter(lock.reinsertedAfter())
         .setSequence(lock.sequence())
         .build();
   }

@@ -59,7 +59,8 @@ final class ResponseDecoder {
         Lists.map(locked.getSkippedList(), PartDecoder::key),
         Lists.map(locked.getIntentsList(), PartDecoder::obstacle),
         locked.getGrant(),
-        locked.getHoldsNone());
+        locked.getHoldsNone(),
+        Lists.map(locked.getReinsertedList(), PartDecoder::key));
   }
 
   private static Response.Ended ended(TxnEnded ended) {

@@ -72,6 +72,7 @@ final class ResponseEncoder {
         .addAllIntents(Lists.map(locked.intents(), PartEncoder::obstacle))
         .setGrant(locked.grant())
         .setHoldsNone(locked.holdsNone())
+        .addAllReinserted(Lists.map(locked.reinserted(), PartEncoder::key))
         .build();
   }
 

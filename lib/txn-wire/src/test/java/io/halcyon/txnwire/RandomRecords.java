@@ -56,7 +56,8 @@ final class RandomRecords {
               timestamp(),
               timestamp(),
               any(Request.Lock.ReadsIfLocked.values()),
-              random.nextBoolean());
+              random.nextBoolean(),
+              timestamp());
       case Request.Unlock _ ->
           new Request.Unlock(
               ref(), list(this::key), maybe(() -> any(LockMode.values())), timestamp());
@@ -115,7 +116,8 @@ final class RandomRecords {
               list(this::key),
               list(this::obstacle),
               random.nextLong(),
-              random.nextBoolean());
+              random.nextBoolean(),
+              list(this::key));
       case Response.LockLost _ -> new Response.LockLost(key());
       case Response.Prepared _ -> new Response.Prepared(timestamp());
       case Response.MustMove _ -> new Response.MustMove(timestamp());

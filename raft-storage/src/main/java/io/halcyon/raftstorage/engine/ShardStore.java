@@ -328,6 +328,13 @@ public final class ShardStore implements SstWriter, AutoCloseable {
     });
   }
 
+  /// Returns the timestamp of the key's first deletion above `ts`, or 0 if there is none.
+  ///
+  /// @throws HalcyonException with `OutOfRange` if `ts` is below the GC horizon
+  public long firstDeletionAfter(byte[] key, long ts) {
+    return gate.call(() -> points.firstDeletionAfter(key, ts));
+  }
+
   /// Returns one page of a range in key order.
   ///
   /// @throws HalcyonException with `OutOfRange` if `readAt` is below the GC horizon

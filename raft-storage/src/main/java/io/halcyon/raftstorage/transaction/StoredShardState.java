@@ -99,6 +99,11 @@ public final class StoredShardState implements ShardState {
   }
 
   @Override
+  public long firstDeletionAfter(Key key, long after) {
+    return store.firstDeletionAfter(key.bytes(), after);
+  }
+
+  @Override
   public Changes changed(Span span, long after, long upTo, int keysMax) {
     ChangeCheck page =
         store.history().changed(span.start().bytes(), endOf(span), after, upTo, keysMax, owns);

@@ -128,6 +128,9 @@ class ShardStorePropertyTest {
       assertThat(db.store.lastWriteAfter(bytes(key), ts))
           .as("last write of %s after %d", key, ts)
           .isEqualTo(model.lastWriteAfter(key, ts));
+      assertThat(db.store.firstDeletionAfter(bytes(key), ts))
+          .as("first deletion of %s after %d", key, ts)
+          .isEqualTo(model.firstDeletionAfter(key, ts));
     }
   }
 

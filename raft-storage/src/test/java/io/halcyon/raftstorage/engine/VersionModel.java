@@ -62,6 +62,14 @@ final class VersionModel {
     return writes == null || writes.lastKey() <= ts ? 0 : writes.lastKey();
   }
 
+  long firstDeletionAfter(String key, long ts) {
+    return keys.getOrDefault(key, new TreeMap<>()).tailMap(ts, false).entrySet().stream()
+        .filter(write -> write.getValue().value() == null)
+        .mapToLong(Map.Entry::getKey)
+        .findFirst()
+        .orElse(0);
+  }
+
   String scan(String start, @Nullable String end, boolean reverse, long ts) {
     NavigableMap<String, TreeMap<Long, Write>> range =
         end == null

@@ -173,6 +173,11 @@ final class TxnDisk implements ShardState {
   }
 
   @Override
+  public long firstDeletionAfter(Key key, long after) {
+    return cached(versions).firstDeletionAfter(key, after);
+  }
+
+  @Override
   public Page scan(Span span, long readAt, int limit, boolean reverse) {
     return cached(versions).scan(span, readAt, limit, reverse);
   }

@@ -73,7 +73,8 @@ final class TxnLockFirst {
             locked.skipped(),
             locked.intents(),
             locked.grant(),
-            locked.holdsNone())
+            locked.holdsNone(),
+            locked.reinserted())
         : response;
   }
 }

@@ -253,6 +253,18 @@ final class TxnState implements ShardState {
   }
 
   @Override
+  public long firstDeletionAfter(Key key, long after) {
+    NavigableMap<Long, Optional<Value>> all = versions.get(key);
+    return all == null
+        ? 0
+        : all.tailMap(after, false).entrySet().stream()
+            .filter(version -> version.getValue().isEmpty())
+            .mapToLong(version -> version.getKey())
+            .findFirst()
+            .orElse(0);
+  }
+
+  @Override
   public Changes changed(Span span, long after, long upTo, int keysMax) {
     int examined = 0;
     for (var entry : versions.entrySet()) {

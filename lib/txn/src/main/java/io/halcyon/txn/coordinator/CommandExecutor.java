@@ -55,11 +55,11 @@ final class CommandExecutor {
                   refresher,
                   lock,
                   true,
-                  (next, rows, skipped) ->
+                  (next, rows, skipped, reinserted) ->
                       context.returnResult(
                           next,
                           new TxnResult.Locked(
-                              attempt.readAt(), List.copyOf(rows.values()), skipped)))
+                              attempt.readAt(), List.copyOf(rows.values()), skipped, reinserted)))
               .start(step);
       case TxnCommand.LockFirst first -> lockFirst(step, first);
       case TxnCommand.Prefetch prefetch -> new PrefetchTask(context).start(step, prefetch);
@@ -147,7 +147,7 @@ final class CommandExecutor {
             refresher,
             new TxnCommand.Lock(List.of(key), first.mode(), WaitPolicy.SKIP_LOCKED, purpose),
             true,
-            (next, _, _) -> context.returnResult(next, new TxnResult.Done()))
+            (next, _, _, _) -> context.returnResult(next, new TxnResult.Done()))
         .beginningSnapshot()
         .start(step);
   }
@@ -236,7 +236,7 @@ final class CommandExecutor {
             refresher,
             lock,
             false,
-            (next, rows, _) ->
+            (next, rows, _, _) ->
                 new ReadTask(context, pusher).get(next, get, new HashMap<Key, Row>(rows)))
         .start(step);
   }

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 final class LockTask {
   /// A callback that runs when the keys are locked.
   interface LockCallback {
-    void onLocked(CoordinatorStep step, Map<Key, Row> rows, List<Key> skipped);
+    void onLocked(
+        CoordinatorStep step, Map<Key, Row> rows, List<Key> skipped, List<Key> reinserted);
   }
 
   /// @param at the timestamp at which the key was read
@@ -55,6 +56,7 @@ final class LockTask {
   private final Map<Key, Row> rows = new LinkedHashMap<>();
   private final Map<Key, Grant> grants = new LinkedHashMap<>();
   private final List<Key> skipped = new ArrayList<>();
+  private final List<Key> reinserted = new ArrayList<>(0);
   // The keys that were granted, but count only as read.
   private final List<Key> needless = new ArrayList<>();
   // The keys that this task has requested as speculative locks.
@@ -104,7 +106,7 @@ final class LockTask {
 
   void start(CoordinatorStep step) {
     if (lock.keys().isEmpty()) {
-      callback.onLocked(step, rows, skipped);
+      callback.onLocked(step, rows, skipped, reinserted);
       return;
     }
     // A row that is only referenced is rarely on the shard that the transaction writes.
@@ -183,12 +185,15 @@ final class LockTask {
     boolean needsNoLockIfWritten = isOptional() || lock.purpose() == Purpose.INSERT_IF_ABSENT;
     Version own = needsNoLockIfWritten ? attempt.writes().get(key) : null;
     Row row = own == null ? attempt.rows().lockedRow(key, mode) : new Row(key, own);
+    if (row != null && mayBeReinserted(row)) {
+      return false;
+    }
     if (row != null) {
       rows.put(key, row);
       return true;
     }
     SpeculativeLocks.Granted ahead = attempt.speculative().get(key, mode);
-    if (ahead == null) {
+    if (ahead == null || mayBeReinserted(ahead.held().row())) {
       return false;
     }
     TxnRowCache.CachedRow held = ahead.held();
@@ -204,6 +209,19 @@ final class LockTask {
     grants.put(key, new Grant(at, ahead.grant()));
     latest = Math.max(latest, at);
     return true;
+  }
+
+  /// Returns whether only the shard can tell if a held row is the one that the snapshot has.
+  private boolean mayBeReinserted(Row row) {
+    long after = reinsertedAfter();
+    return after != 0 && row.version().exists() && row.version().timestamp() > after;
+  }
+
+  private long reinsertedAfter() {
+    Attempt attempt = context.attempt();
+    return lock.findsReinserted() && attempt.isolation() == Isolation.READ_COMMITTED
+        ? attempt.readAt()
+        : 0;
   }
 
   /// Returns whether the locks only make other inserters wait. With a fixed snapshot the write of a
@@ -236,7 +254,8 @@ final class LockTask {
                 readAt,
                 sequence,
                 reads,
-                removes),
+                removes,
+                reinsertedAfter()),
             new PendingRequests.ResponseHandler() {
               @Override
               public void answered(CoordinatorStep next, Response response) {
@@ -330,6 +349,7 @@ final class LockTask {
             grants.put(row.key(), new Grant(locked.at(), locked.grant()));
           });
       skipped.addAll(locked.skipped());
+      reinserted.addAll(locked.reinserted());
       locked.intents().forEach(intent -> pusher.resolveIfEnded(step, intent.txn(), intent.key()));
       latest = locked.rows().isEmpty() ? latest : Math.max(latest, locked.at());
       pendingChunks--;
@@ -512,6 +532,6 @@ final class LockTask {
       Version own = attempt.writes().get(key);
       return own == null ? row : new Row(key, new Version(row.version().timestamp(), own.value()));
     });
-    callback.onLocked(step, rows, skipped);
+    callback.onLocked(step, rows, skipped, reinserted);
   }
 }

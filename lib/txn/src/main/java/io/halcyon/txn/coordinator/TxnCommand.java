@@ -137,7 +137,10 @@ public sealed interface TxnCommand {
   /// Under `SNAPSHOT`, a lock for an insert that finds a duplicate returns the newest versions
   /// instead of failing the attempt. The snapshot stays, and writes of these keys are validated
   /// from it.
-  record Lock(List<Key> keys, LockMode mode, WaitPolicy policy, Purpose purpose)
+  ///
+  /// @param findsReinserted whether to report {@link TxnResult.Locked#reinserted}
+  record Lock(
+      List<Key> keys, LockMode mode, WaitPolicy policy, Purpose purpose, boolean findsReinserted)
       implements TxnCommand {
     /// Why keys are locked.
     public enum Purpose {
@@ -159,6 +162,10 @@ public sealed interface TxnCommand {
 
     public Lock {
       keys = List.copyOf(keys);
+    }
+
+    public Lock(List<Key> keys, LockMode mode, WaitPolicy policy, Purpose purpose) {
+      this(keys, mode, policy, purpose, false);
     }
 
     /// Creates a command that also locks absent keys.

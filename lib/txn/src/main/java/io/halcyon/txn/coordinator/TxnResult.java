@@ -35,10 +35,19 @@ public sealed interface TxnResult {
 
   /// Like `Rows`, but without the rows that were skipped because other transactions had locked
   /// them.
-  record Locked(long readAt, List<Row> rows, List<Key> skipped) implements TxnResult {
+  ///
+  /// @param reinserted under `READ_COMMITTED`, the keys that were deleted and then inserted after
+  ///   the snapshot
+  record Locked(long readAt, List<Row> rows, List<Key> skipped, List<Key> reinserted)
+      implements TxnResult {
     public Locked {
       rows = List.copyOf(rows);
       skipped = List.copyOf(skipped);
+      reinserted = List.copyOf(reinserted);
+    }
+
+    public Locked(long readAt, List<Row> rows, List<Key> skipped) {
+      this(readAt, rows, skipped, List.of());
     }
   }
 

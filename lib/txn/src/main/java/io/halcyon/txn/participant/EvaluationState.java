@@ -69,6 +69,15 @@ final class EvaluationState implements ShardState {
     return records.lastWrite() > after ? records.lastWrite() : 0;
   }
 
+  /// A call looks this up only for the timestamp in its own request.
+  @Override
+  public long firstDeletionAfter(Key key, long after) {
+    KeyRecords records = records(key);
+    return records == null || after < records.after()
+        ? stored.firstDeletionAfter(key, after)
+        : records.firstDeletion();
+  }
+
   @Override
   public @Nullable Intent intent(Key key) {
     KeyRecords records = records(key);

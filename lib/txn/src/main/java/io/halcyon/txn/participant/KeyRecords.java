@@ -17,12 +17,14 @@ import org.jspecify.annotations.Nullable;
 /// @param resolved the outcome with which the request's own attempt was resolved on the key
 /// @param after `Long.MAX_VALUE` if the versions were not read
 /// @param lastWrite see {@link ShardState#lastWriteAfter}
+/// @param firstDeletion the first above {@link Request.Lock#reinsertedAfter}, or 0
 /// @param newest the newest version; null if it was not cached
 record KeyRecords(
     @Nullable Intent intent,
     @Nullable TxnOutcome resolved,
     long after,
     long lastWrite,
+    long firstDeletion,
     @Nullable Version newest) {
   /// Specifies which records of a key to read.
   ///
@@ -46,9 +48,12 @@ record KeyRecords(
     TxnOutcome resolved =
         request instanceof Request.Prepare prepare ? state.resolved(prepare.txn().id(), key) : null;
     try {
-      long lastWrite = state.lastWriteAfter(key, wanted.after());
+      long since = request instanceof Request.Lock lock ? lock.reinsertedAfter() : 0;
+      long after = since == 0 ? wanted.after() : Math.min(since, wanted.after());
+      long lastWrite = state.lastWriteAfter(key, after);
+      long deletion = since == 0 || lastWrite <= since ? 0 : state.firstDeletionAfter(key, since);
       Version newest = wanted.value() && keepValue ? state.newest(key) : null;
-      return new KeyRecords(intent, resolved, wanted.after(), lastWrite, newest);
+      return new KeyRecords(intent, resolved, after, lastWrite, deletion, newest);
     } catch (HalcyonException e) {
       if (e.failure() instanceof Failure.OutOfRange) {
         // The evaluation will fail in the same way, unless it finishes without reading the
@@ -61,7 +66,7 @@ record KeyRecords(
 
   private static KeyRecords withoutVersions(
       @Nullable Intent intent, @Nullable TxnOutcome resolved) {
-    return new KeyRecords(intent, resolved, Long.MAX_VALUE, 0, null);
+    return new KeyRecords(intent, resolved, Long.MAX_VALUE, 0, 0, null);
   }
 
   /// Returns the version at `readAt`; null if these records do not determine it.

@@ -180,6 +180,7 @@ final class Locker {
     long shown = 0;
     long bytes = 0;
     List<Row> rows = new ArrayList<>();
+    List<Key> reinserted = new ArrayList<>(0);
     for (Key key : locked) {
       Version resolving = context.inFlight().resolving(key);
       Version version = resolving == null ? context.state().at(key, at) : resolving;
@@ -190,11 +191,27 @@ final class Locker {
         return step.reply(call, new Response.TooLarge(), shown);
       }
       rows.add(row);
+      if (lock.reinsertedAfter() != 0 && isReinserted(row, lock.reinsertedAfter())) {
+        reinserted.add(key);
+      }
     }
     long grant = lock.sequence() == 0 ? 0 : context.locks().lastGrant();
     boolean holdsNone = !context.locks().hasClaims(lock.txn().id().owner());
     return step.reply(
-        call, new Response.Locked(at, rows, skipped, intentsOn(skipped), grant, holdsNone), shown);
+        call,
+        new Response.Locked(at, rows, skipped, intentsOn(skipped), grant, holdsNone, reinserted),
+        shown);
+  }
+
+  /// Returns whether a key was deleted after a timestamp, and has had another version since.
+  private boolean isReinserted(Row newest, long after) {
+    if (newest.version().timestamp() <= after) {
+      return false;
+    }
+    long deleted = context.state().firstDeletionAfter(newest.key(), after);
+    return deleted != 0
+        && (newest.version().exists()
+            || context.state().lastWriteAfter(newest.key(), after) > deleted);
   }
 
   private List<Response.Obstacle> intentsOn(List<Key> keys) {

@@ -115,6 +115,7 @@ public sealed interface Request {
   ///   no grant number
   /// @param readsIfLocked the keys to read without a lock if another transaction holds it
   /// @param removes whether the owner deletes the keys. `FOR UPDATE` takes the same mode
+  /// @param reinsertedAfter see {@link Response.Locked#reinserted}; 0 to ask for none
   record Lock(
       TxnRef txn,
       List<Key> keys,
@@ -123,7 +124,8 @@ public sealed interface Request {
       long readAt,
       long sequence,
       ReadsIfLocked readsIfLocked,
-      boolean removes)
+      boolean removes,
+      long reinsertedAfter)
       implements Request {
     /// The keys whose locks the coordinator would release at once, and so need not wait for.
     public enum ReadsIfLocked {
@@ -150,7 +152,8 @@ public sealed interface Request {
           readAt,
           sequence,
           ReadsIfLocked.NONE,
-          mode == LockMode.EXCLUSIVE);
+          mode == LockMode.EXCLUSIVE,
+          0);
     }
 
     /// Creates a request for locks that are neither verified nor released early.

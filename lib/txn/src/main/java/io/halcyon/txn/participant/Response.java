@@ -91,23 +91,27 @@ public sealed interface Response {
   /// @param grant the grant number with which a commit verifies these locks; 0 if none was
   ///   requested
   /// @param holdsNone whether the owner has no lock on the shard, because all keys were only read
+  /// @param reinserted the keys of `rows` that were deleted and then inserted after the request's
+  ///   `reinsertedAfter`, even if they are absent again
   record Locked(
       long at,
       List<Row> rows,
       List<Key> skipped,
       List<Obstacle> intents,
       long grant,
-      boolean holdsNone)
+      boolean holdsNone,
+      List<Key> reinserted)
       implements Response {
     public Locked {
       rows = List.copyOf(rows);
       skipped = List.copyOf(skipped);
       intents = List.copyOf(intents);
+      reinserted = List.copyOf(reinserted);
     }
 
     /// Creates a response for an owner that holds locks.
     public Locked(long at, List<Row> rows, List<Key> skipped, List<Obstacle> intents, long grant) {
-      this(at, rows, skipped, intents, grant, false);
+      this(at, rows, skipped, intents, grant, false, List.of());
     }
 
     /// Creates a response without a grant number.

@@ -44,6 +44,9 @@ public interface ShardState {
   /// Returns the timestamp of the last version or deletion of `key` if it is above `after`, else 0.
   long lastWriteAfter(Key key, long after);
 
+  /// Returns the timestamp of the first deletion of `key` above `after`, or 0 if there is none.
+  long firstDeletionAfter(Key key, long after);
+
   /// Returns whether any key of `span` was written or deleted in `(after, upTo]`.
   ///
   /// @param keysMax the approximate number of keys to examine

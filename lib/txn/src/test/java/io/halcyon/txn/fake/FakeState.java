@@ -100,6 +100,18 @@ public final class FakeState implements ShardState {
   }
 
   @Override
+  public long firstDeletionAfter(Key key, long after) {
+    NavigableMap<Long, Version> all = versions.get(key);
+    return all == null
+        ? 0
+        : all.tailMap(after, false).values().stream()
+            .filter(version -> !version.exists())
+            .mapToLong(Version::timestamp)
+            .findFirst()
+            .orElse(0);
+  }
+
+  @Override
   public Changes changed(Span span, long after, long upTo, int keysMax) {
     int examined = 0;
     for (var entry : versions.entrySet()) {

@@ -52,6 +52,40 @@ public final class HistoryLookup {
     }
   }
 
+  /// Returns the lowest timestamp in `(after, upTo]` at which a version of `key` was superseded and
+  /// no other began, or 0. Costs a step for each version in between.
+  ///
+  /// @param newest the timestamp of the key's newest version; negative if it is absent
+  long firstDeletion(byte[] key, long after, long upTo, long newest) {
+    int bucket = Layout.bucket(after + 1);
+    long ended = 0;
+    try (BoundedIterator iterator =
+        new BoundedIterator(database, ColumnFamily.HISTORY, null, Layout.bucketKey(bucket), null)) {
+      byte[] target = Layout.historyKey(key, 0, key.length, bucket, after + 1);
+      boolean valid = iterator.seek(target);
+      while (valid) {
+        int found = Layout.historyBucket(iterator.keyBuffer());
+        if (found == bucket && sameKey(iterator, target)) {
+          long superseded = Layout.historySuperseded(iterator.keyBuffer(), iterator.keyLength());
+          if (ended != 0 && new HistoryEntry(superseded, iterator.value()).timestamp() != ended) {
+            return ended;
+          }
+          if (superseded > upTo) {
+            return 0;
+          }
+          ended = superseded;
+          valid = iterator.next();
+        } else {
+          bucket = found == bucket ? bucket + 1 : found;
+          Layout.INT.set(target, 0, bucket);
+          Layout.LONG.set(target, target.length - Layout.TIMESTAMP_BYTES, 0L);
+          valid = iterator.seek(target);
+        }
+      }
+    }
+    return ended == newest ? 0 : ended;
+  }
+
   /// Returns the greatest superseded timestamp of `key` at or below `ts`, or 0 if the buckets from
   /// `firstBucket` on have none. If the key is absent at `ts`, this is the timestamp of its
   /// deletion.

@@ -151,6 +151,19 @@ public final class PointReader {
     }
   }
 
+  /// Returns the timestamp of the key's first deletion above `ts`, or 0. Reads nothing unless some
+  /// key was deleted since.
+  public long firstDeletionAfter(byte[] key, long ts) {
+    horizon.check(ts);
+    long latest = watermarks.maxDeletion();
+    if (latest <= ts) {
+      return 0;
+    }
+    long deleted = history.firstDeletion(key, ts, latest, newestTimestamp(key));
+    horizon.check(ts);
+    return deleted;
+  }
+
   /// @param absent whether the key has no newest version
   private @Nullable Version superseded(byte[] key, long readAt, boolean absent) {
     long max = watermarks.maxTimestamp();

@@ -61,7 +61,8 @@ final class CoordinatedLocks {
     Purpose purpose = lock.removes() ? Purpose.REMOVAL : Purpose.ROWS;
     return lock(
         keys,
-        part -> new TxnCommand.Lock(part, mode(lock.strength()), policy(lock.policy()), purpose));
+        part ->
+            new TxnCommand.Lock(part, mode(lock.strength()), policy(lock.policy()), purpose, true));
   }
 
   LockedRows lockForInsert(List<byte[]> keys, InsertLock kind) {
@@ -101,17 +102,20 @@ final class CoordinatedLocks {
   private LockedRows lock(List<byte[]> keys, Function<List<Key>, TxnCommand.Lock> command) {
     Set<Key> skipped = new HashSet<>();
     Set<Key> newer = new HashSet<>();
+    Set<Key> reinserted = new HashSet<>();
     List<byte @Nullable []> values =
         ChunkedKeyReader.read(
-            keys, part -> lock(command.apply(Lists.map(part, Key::new)), skipped, newer));
-    return new LockedRows(values, marks(keys, skipped), marks(keys, newer));
+            keys,
+            part -> lock(command.apply(Lists.map(part, Key::new)), skipped, newer, reinserted));
+    return new LockedRows(
+        values, marks(keys, skipped), marks(keys, newer), marks(keys, reinserted));
   }
 
   /// Returns null if the values are too large for one command.
   ///
   /// @param changed receives the keys that are absent, or newer than the snapshot
   private @Nullable List<byte @Nullable []> lock(
-      TxnCommand.Lock lock, Set<Key> skipped, Set<Key> changed) {
+      TxnCommand.Lock lock, Set<Key> skipped, Set<Key> changed, Set<Key> reinserted) {
     List<Key> keys = lock.keys();
     TxnResult result = txnClient.execute(lock);
     if (reads.isTooLarge(result, keys)) {
@@ -119,6 +123,7 @@ final class CoordinatedLocks {
     }
     TxnResult.Locked locked = txnClient.expect(result, TxnResult.Locked.class);
     reads.onReadAt(locked.readAt());
+    reinserted.addAll(locked.reinserted());
     MessageReservation reservation = reservations.get();
     if (reservation != null) {
       reservation.markAwaited();

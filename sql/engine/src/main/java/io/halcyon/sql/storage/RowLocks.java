@@ -52,7 +52,14 @@ public interface RowLocks {
   /// @param values as from {@link StorageReads#get}; also null for a skipped key
   /// @param skipped for each key, whether it was skipped because another transaction has locked it
   /// @param changed for each key, whether it is absent or newer than the snapshot
-  record LockedRows(List<byte @Nullable []> values, boolean[] skipped, boolean[] changed) {
+  /// @param reinserted for each key, whether it was deleted after the snapshot and a later
+  ///   transaction has inserted it; only from {@link #lockRows} under `READ_COMMITTED`
+  record LockedRows(
+      List<byte @Nullable []> values, boolean[] skipped, boolean[] changed, boolean[] reinserted) {
+    public LockedRows(List<byte @Nullable []> values, boolean[] skipped, boolean[] changed) {
+      this(values, skipped, changed, new boolean[values.size()]);
+    }
+
     /// Returns the result for keys that no other transaction has locked or changed.
     public static LockedRows uncontended(List<byte @Nullable []> values) {
       return new LockedRows(values, new boolean[values.size()], new boolean[values.size()]);

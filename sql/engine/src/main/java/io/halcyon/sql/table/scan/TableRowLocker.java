@@ -171,8 +171,14 @@ public final class TableRowLocker implements RowLocker {
           MovedRows.sinceSnapshot(transaction, layout.table(), Lists.map(changed, keys::get));
       for (int i = 0; i < changed.size(); i++) {
         Move move = moves.get(i);
-        if (move != null) {
-          current.set(changed.get(i), follow(move));
+        int row = changed.get(i);
+        if (move != null && taken.reinserted()[row]) {
+          // Either of the rows that had the key may have moved.
+          throw MovedRows.cannotFollow();
+        } else if (move != null) {
+          current.set(row, follow(move));
+        } else if (taken.reinserted()[row]) {
+          current.set(row, null);
         }
       }
     }
@@ -219,6 +225,9 @@ public final class TableRowLocker implements RowLocker {
       LockedRows taken = stored.lockRows(key, lock);
       if (taken.skipped()[0]) {
         return null;
+      }
+      if (taken.reinserted()[0]) {
+        break;
       }
       byte[] value = taken.values().getFirst();
       Move next = MovedRows.sinceSnapshot(transaction, layout.table(), key).getFirst();

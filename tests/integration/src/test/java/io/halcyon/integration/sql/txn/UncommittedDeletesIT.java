@@ -224,6 +224,35 @@ class UncommittedDeletesIT {
     second.ok("COMMIT");
   }
 
+  /// Each of the changes is a transaction of its own. A statement that cannot tell which row has
+  /// moved begins again, and so finds both new rows.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          DELETE FROM seat; INSERT INTO seat VALUES (1, 'b') | 0
+          UPDATE seat SET place = 'c'; DELETE FROM seat; INSERT INTO seat VALUES (1, 'b') | 0
+          DELETE FROM seat; INSERT INTO seat VALUES (1, 'b'); UPDATE seat SET place = 'c' | 0
+          UPDATE seat SET id = 2; DELETE FROM seat; INSERT INTO seat VALUES (2, 'b'), (3, 'c') | 2
+          DELETE FROM seat; INSERT INTO seat VALUES (1, 'b'), (3, 'c'); UPDATE seat SET id = id + 1 | 2
+          INSERT INTO seat VALUES (2); DELETE FROM seat WHERE id = 2; UPDATE seat SET place = 'c' | 1
+          """)
+  void readCommittedChangesNoRowThatALaterTransactionInserted(String changes, String changed)
+      throws Exception {
+    first.ok(READ_COMMITTED + "SELECT FROM booking FOR UPDATE");
+    CompletableFuture<String> waiting =
+        second.startWaiting(
+            READ_COMMITTED
+                + "UPDATE seat SET holder = 'second' WHERE EXISTS (SELECT FROM booking FOR UPDATE)");
+    try (JdbcSession third = open()) {
+      changes.replace(';', '\n').lines().forEach(third::ok);
+    }
+    first.ok("COMMIT");
+
+    assertThat(waiting.get()).isEqualTo(changed);
+  }
+
   @Test
   void readCommittedFollowsARowToTheKeyOfADeletedOne() throws Exception {
     first.ok("INSERT INTO seat VALUES (5, 'e', 'first')");
