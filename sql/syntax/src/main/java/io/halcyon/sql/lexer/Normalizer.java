@@ -16,6 +16,9 @@ public final class Normalizer {
   // The parenthesis depth of the list that follows BY.
   private int byDepth = NO_DEPTH;
   private boolean namesAreValues;
+  // The index at which the next value of a setting would be.
+  private int valueAt = -1;
+  private boolean inBody;
 
   private Normalizer(TokenList tokens, int from) {
     this.tokens = tokens;
@@ -77,6 +80,9 @@ public final class Normalizer {
 
   /// Must be called for the tokens in order.
   private boolean isConstant(int i) {
+    if (i == valueAt && isValueOfSetting(i)) {
+      return true;
+    }
     return switch (tokens.kind(i)) {
       case STRING, BITS, HEX, NUMERIC -> true;
       case INTEGER -> !isColumnNumber(i);
@@ -84,6 +90,33 @@ public final class Normalizer {
       case KEYWORD, SYMBOL, OPERATOR -> isConstantWord(i);
       case PARAMETER, ERROR, END -> false;
     };
+  }
+
+  /// A value needs no quotes, and may be a keyword.
+  private boolean isValueOfSetting(int i) {
+    return switch (tokens.kind(i)) {
+      case SYMBOL, OPERATOR -> {
+        valueAt++;
+        yield false;
+      }
+      case PARAMETER, ERROR, END -> false;
+      case IDENTIFIER, KEYWORD, STRING, BITS, HEX, INTEGER, NUMERIC -> {
+        valueAt = is(i + 1, ",") ? i + 2 : -1;
+        yield !is(i, "default");
+      }
+    };
+  }
+
+  /// Returns whether a token follows `SET name` in a statement that changes or stores a setting.
+  private boolean followsNameOfSetting(int i) {
+    if (inBody || !(is(from, "set") || is(from, "alter") || is(from, "create"))) {
+      return false;
+    }
+    int name = i - 1;
+    while (is(name - 1, ".")) {
+      name -= 2;
+    }
+    return is(from, "set") || is(name - 1, "set");
   }
 
   private boolean isConstantWord(int i) {
@@ -96,7 +129,8 @@ public final class Normalizer {
       case "by" -> byDepth = is(i - 1, "order") || is(i - 1, "group") ? depth : byDepth;
       case "select", "returning" -> byDepth = depth == byDepth ? NO_DEPTH : byDepth;
       case "savepoint", "release", "rollback", "deallocate" -> namesAreValues |= i == from;
-      case "=", "to" -> namesAreValues |= is(from, "set");
+      case "=", "to" -> valueAt = followsNameOfSetting(i) ? i + 1 : valueAt;
+      case "atomic" -> inBody |= is(i - 1, "begin");
       default -> {
         // Other words do not affect the following tokens.
       }

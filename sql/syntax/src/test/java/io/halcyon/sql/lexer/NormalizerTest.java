@@ -40,6 +40,33 @@ class NormalizerTest {
   }
 
   @Test
+  void noValueOfASettingSurvives() {
+    for (String start :
+        List.of(
+            "set",
+            "set local",
+            "alter role r set",
+            "alter user r in database d set",
+            "alter database d set",
+            "alter function f(int) set",
+            "create function f() returns int set")) {
+      assertThat(text(start + " app.key = secret")).isEqualTo(start + " app.key = $1");
+      assertThat(text(start + " a.b.c to admin, \"Secret\", -1, x"))
+          .isEqualTo(start + " a.b.c to $1, $2, $3, $4");
+      assertThat(text(start + " a to default")).isEqualTo(start + " a to default");
+    }
+    assertThat(text("create function f() set a = x set b = y language sql return z"))
+        .isEqualTo("create function f() set a = $1 set b = $2 language sql return z");
+    for (String plain :
+        List.of(
+            "update t set a = b, c = d",
+            "alter table t rename a to b",
+            "create procedure p() begin atomic update t set a = b; end")) {
+      assertThat(text(plain)).isEqualTo(plain);
+    }
+  }
+
+  @Test
   void theFingerprintIgnoresValuesAndSpelling() {
     assertThat(
             Stream.of(
