@@ -22,6 +22,7 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +88,11 @@ record IdLiterals(CatalogSnapshot catalog, ReferenceCollector bound, boolean isE
     if (value instanceof SqlArray array
         && Types.namesObjects(Types.elementOf(type))
         && !at.stored()) {
+      if (Types.elementOf(type).name().equals("regrole")
+          && Arrays.stream(array.elements()).anyMatch(Objects::nonNull)) {
+        throw SqlError.unsupported("storing a literal of regrole[]")
+            .withHint("To look the names up at each use, write '{name}'::text::regrole[].");
+      }
       return objects(type, array);
     }
     return Types.namesObjects(type) && value instanceof Long oid

@@ -219,6 +219,9 @@ class CustomObjectsTest {
       assertThat(sql.sqlState(definition.formatted("'somebody'::regrole")))
           .as(definition)
           .isEqualTo("0A000");
+      assertThat(sql.sqlState(definition.formatted("('{somebody}'::regrole[])[1]")))
+          .as(definition)
+          .isEqualTo("0A000");
       sql.run(definition.formatted("'somebody'::text::regrole"));
     }
     assertThat(sql.run("select *, f() from v, m")).containsExactly("somebody,somebody,somebody");
