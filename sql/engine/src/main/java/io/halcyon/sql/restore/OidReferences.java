@@ -91,6 +91,12 @@ final class OidReferences {
     return resolved.getOrDefault(id, id) != id;
   }
 
+  /// Returns whether an OID is that of a restored object.
+  boolean isRestored(int oid) {
+    int id = ObjectIdentities.objectOf(oid);
+    return id >= CatalogSnapshot.FIRST_USER_ID && restored.contains(id);
+  }
+
   private void resolve(Use use, String place) {
     Database database = databases.computeIfAbsent(use.database(), this::database);
     String identity = database.saved().identity(use.id());

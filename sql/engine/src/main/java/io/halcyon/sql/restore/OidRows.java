@@ -120,6 +120,50 @@ final class OidRows {
     return all;
   }
 
+  /// Refuses a plain `oid` that equals the OID of a restored object, since nothing tells whether it
+  /// is meant to name that object. The parameters are those of {@link #findAll}.
+  static void requireNoPlainOids(
+      Storage storage,
+      CatalogSnapshot backup,
+      List<Descriptor> objects,
+      Map<Integer, Integer> storageIds,
+      OidReferences references,
+      Runnable heartbeat) {
+    for (Descriptor object : objects) {
+      if (object instanceof TableDescriptor restored
+          && !restored.partitioned()
+          && Lists.any(restored.columns(), column -> OidValues.plainOccurIn(column.sqlType()))) {
+        CatalogSnapshot database = backup.in(references.databaseOf(restored));
+        String remedy = "give the column a type such as regclass";
+        new OidRows(storage, database, database.table(restored.id()), storageIds, remedy)
+            .requireNoPlainOids(references, heartbeat);
+      }
+    }
+  }
+
+  private void requireNoPlainOids(OidReferences references, Runnable heartbeat) {
+    List<ColumnDescriptor> columns = loaded.table().columns();
+    List<Integer> plain =
+        ordinals().filter(i -> OidValues.plainOccurIn(columns.get(i).sqlType())).boxed().toList();
+    read(
+        loaded,
+        saved,
+        List.of(loaded.range()),
+        plain,
+        rows -> {
+          heartbeat.run();
+          for (int ordinal : plain) {
+            SqlType type = columns.get(ordinal).sqlType();
+            for (int row = 0; row < rows.size(); row++) {
+              if (OidValues.testPlain(
+                  type, rows.columns().get(ordinal).get(row), references::isRestored)) {
+                throw refused(Set.of(ordinal), "a plain oid is that of a copied object");
+              }
+            }
+          }
+        });
+  }
+
   /// Returns the table's id in the backup.
   int table() {
     return loaded.table().id();

@@ -30,26 +30,46 @@ final class OidValues {
         });
   }
 
+  /// Returns whether a type is or contains the plain type `oid`.
+  static boolean plainOccurIn(SqlType type) {
+    return Lists.any(
+        type.withMembers(), member -> isPlain(member.isArray() ? Types.elementOf(member) : member));
+  }
+
+  /// As {@link #testAll}, for the values of the plain type `oid`.
+  static boolean testPlain(SqlType type, @Nullable Object value, IntPredicate test) {
+    return testOf(OidValues::isPlain, type, value, test);
+  }
+
+  private static boolean isPlain(SqlType type) {
+    return type.oid() == Types.OID.oid();
+  }
+
   /// Tests every OID in a value, and returns whether any has passed.
   static boolean testAll(SqlType type, @Nullable Object value, IntPredicate test) {
+    return testOf(Types::namesObjects, type, value, test);
+  }
+
+  private static boolean testOf(
+      Predicate<SqlType> kind, SqlType type, @Nullable Object value, IntPredicate test) {
     boolean any = false;
     switch (value) {
-      case Long oid -> any = Types.namesObjects(type) && test.test(oid.intValue());
+      case Long oid -> any = kind.test(type) && test.test(oid.intValue());
       case SqlArray array -> {
         for (Object element : array.elements()) {
-          any |= testAll(array.elementType(), element, test);
+          any |= testOf(kind, array.elementType(), element, test);
         }
       }
       case Row row -> {
         for (int i = 0; i < row.values().length; i++) {
-          any |= testAll(row.types().get(i), row.values()[i], test);
+          any |= testOf(kind, row.types().get(i), row.values()[i], test);
         }
       }
       case Ranges ranges -> {
         SqlType subtype = RangeType.of(type).subtype();
         for (Range part : ranges.parts()) {
-          any |= testAll(subtype, part.lower().value(), test);
-          any |= testAll(subtype, part.upper().value(), test);
+          any |= testOf(kind, subtype, part.lower().value(), test);
+          any |= testOf(kind, subtype, part.upper().value(), test);
         }
       }
       case null, default -> {}

@@ -102,6 +102,8 @@ final class TemplateCopy {
       Runnable heartbeat) {
     CatalogSnapshot whole = template.whole();
     var references = new OidReferences(whole, whole, restored.objects(), restored.roles());
+    OidRows.requireNoPlainOids(
+        storage, whole, restored.objects(), storageIds, references, heartbeat);
     List<OidRows> oidRows =
         OidRows.findAll(
             storage, whole, restored.objects(), storageIds, references, OID_REMEDY, heartbeat);

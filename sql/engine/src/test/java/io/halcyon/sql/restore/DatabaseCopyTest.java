@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// `EverythingIT` and `DumpIT` compare all kinds of objects, and `DatabaseCopyIT` adds concurrency.
 @Timeout(120)
@@ -402,6 +403,23 @@ class DatabaseCopyTest {
         """);
 
     assertFailsLeavingNothing(admin, "", "0A000");
+  }
+
+  /// In PostgreSQL it would name the copy's object.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"'t'::regclass::oid", "array['t_v_key'::regclass::oid]", "'t'::regtype::oid"})
+  void aPlainOidOfACopiedObjectFailsTheCopy(String value) {
+    source.run("create table ids as select " + value);
+
+    assertFailsLeavingNothing(admin, "", "0A000");
+  }
+
+  @Test
+  void otherPlainOidsAreCopied() {
+    source.run("create table ids as values (23::oid), (4000000000), ('clerk'::regrole::oid)");
+
+    assertThat(copy("").run("table ids order by 1")).isEqualTo(source.run("table ids order by 1"));
   }
 
   @Test
