@@ -141,6 +141,11 @@ public final class TransactionStorage implements Storage {
   }
 
   @Override
+  public long latestTimestamp() {
+    return hlc.getAsLong();
+  }
+
+  @Override
   public StorageSnapshot beginQuery() {
     BlockingTxnClient.awaitRing(shards);
     transactions.admit();

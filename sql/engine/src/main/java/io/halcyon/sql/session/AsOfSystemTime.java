@@ -9,11 +9,13 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,8 +47,16 @@ final class AsOfSystemTime {
     }
     String text = TextFormats.writeIso(type, value, executor.context()).strip();
     boolean fromNow = type.equals(Types.INTERVAL) || text.startsWith("-");
-    String sql = fromNow ? "SELECT now() + %s::interval" : "SELECT %s::timestamptz";
-    Object moment = executor.scalar(sql.formatted(QuotedLiteral.of(text))).value();
+    // Only the present needs `now()`, which may wait for the clock to pass the latest commit.
+    String sql =
+        fromNow
+            ? "SELECT CASE WHEN %1$s::interval > '-1 ms' THEN now() ELSE $1 END + %1$s::interval"
+            : "SELECT %s::timestamptz";
+    var arrival = new TypedValue(Types.TIMESTAMPTZ, executor.context().times().arrivalMicros());
+    Object moment =
+        executor
+            .scalar(sql.formatted(QuotedLiteral.of(text)), fromNow ? List.of(arrival) : List.of())
+            .value();
     if (moment instanceof Long micros) {
       return micros;
     }

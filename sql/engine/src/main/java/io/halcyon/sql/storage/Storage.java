@@ -52,6 +52,12 @@ public interface Storage extends ClusterVersionSource {
   /// @throws io.halcyon.core.failure.HalcyonException if that is refused
   StorageTransaction beginLockHolder(Duration lockTimeout);
 
+  /// Returns a timestamp at or above that of every commit that this process has acknowledged. It
+  /// costs no request.
+  default long latestTimestamp() {
+    return 0;
+  }
+
   ClusterPlacement placement();
 
   /// Starts watching for keys with the given prefixes that are written or deleted after a

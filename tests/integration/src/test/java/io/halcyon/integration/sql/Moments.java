@@ -12,8 +12,7 @@ import java.time.Instant;
 public final class Moments {
   private Moments() {}
 
-  /// Returns a time after every earlier commit, and before every later one. `now()` is none, since
-  /// timestamps are up to a second ahead of the clock after an election.
+  /// Returns a time after every earlier commit, and before every later one.
   public static Instant betweenCommits(Connection connection) throws SQLException {
     long snapshot =
         SnapshotName.parse(Jdbc.rows(connection, "select pg_export_snapshot()").getFirst());

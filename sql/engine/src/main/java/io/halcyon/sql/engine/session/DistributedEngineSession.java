@@ -62,6 +62,7 @@ import org.jspecify.annotations.Nullable;
 /// The engine's side of one connection: binds its statements and runs them on the cluster. {@link
 /// DistributedTransactionControl} ends its transactions.
 public final class DistributedEngineSession implements EngineSession {
+  private final Storage storage;
   private final DistributedSessionServices services;
   private final TemporaryTables temporary;
   private final CurrentTransaction current;
@@ -90,6 +91,7 @@ public final class DistributedEngineSession implements EngineSession {
       ProcessMemory memory,
       PhysicalClock clock) {
     var cancelled = new AtomicBoolean();
+    this.storage = storage;
     this.services = openServices.apply(cancelled::get);
     this.temporary = new TemporaryTables(memory);
     this.current =
@@ -453,6 +455,11 @@ public final class DistributedEngineSession implements EngineSession {
     if (usesTables) {
       transaction.markUsed();
     }
+    services
+        .sequenceState()
+        .order()
+        .startTimes()
+        .onStatement(isBareQuery(request, options) ? storage.latestTimestamp() : 0);
     MemoryBudget budget = memory();
     SimpleExpression simple =
         request.kind() == Request.Kind.IN_ROUTINE ? request.statement().simpleExpression() : null;
@@ -465,6 +472,15 @@ public final class DistributedEngineSession implements EngineSession {
         budget,
         usesTables,
         () -> dispatcher.run(execution, all, request.parameters(), budget, request.context()));
+  }
+
+  /// Returns whether a client's autocommit query only computes values, like `SELECT now()`.
+  private boolean isBareQuery(Request request, StatementOptions options) {
+    return request.kind() != Request.Kind.IN_ROUTINE
+        && options.isImplicit()
+        && !current.hasRead()
+        && request.statement().latest().isTableless()
+        && request.statement().hasNoEffects();
   }
 
   private static void countAccesses(Request request, PreparedStatement statement) {

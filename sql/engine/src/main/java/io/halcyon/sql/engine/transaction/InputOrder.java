@@ -104,6 +104,7 @@ public final class InputOrder implements ReadObserver {
 
   /// Must be called before the clock is read.
   public void beforeClockReading() {
+    startTimes.awaitStatementTimestamp();
     EngineTransaction current = transaction;
     if (current == null) {
       return;

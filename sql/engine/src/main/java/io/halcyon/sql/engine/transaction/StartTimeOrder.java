@@ -43,9 +43,32 @@ public final class StartTimeOrder {
   // The latest snapshot, and when this router learned of it.
   private long seenSnapshot;
   private long seenMicros;
+  // The timestamp that the current statement's times must follow; 0 for none.
+  private long followed;
 
   StartTimeOrder(PhysicalClock clock) {
     this.clock = clock;
+  }
+
+  /// Begins a statement.
+  ///
+  /// @param timestamp 0, or a timestamp that a read at any of the statement's times must include.
+  ///   Using a time may then wait for the clock
+  public void onStatement(long timestamp) {
+    followed = timestamp;
+  }
+
+  /// Returns the earliest time that follows the statement's timestamp; 0 for any.
+  private long earliestOfStatement(long now) {
+    return followed == 0 || endOf(followed) > now + WAIT_MILLIS_MAX * 1_000 ? 0 : endOf(followed);
+  }
+
+  /// Keeps `clock_timestamp()` from preceding the timestamp of {@link #onStatement}.
+  void awaitStatementTimestamp() {
+    if (followed != 0) {
+      long now = clock.wallMicros();
+      awaitReached(earliestOfStatement(now), now);
+    }
   }
 
   /// Returns whether the next use needs the snapshot at which the transaction will read.
@@ -102,6 +125,9 @@ public final class StartTimeOrder {
         && micros <= Calendar.ofUnixMillis(HlcTimestamp.millisOf(snapshot) + PAST_MILLIS)) {
       // Its reads also reflect deletions, which have no version here.
       earliestMicros = seen;
+    }
+    if (!usedByAnyAttempt) {
+      earliestMicros = Math.max(earliestMicros, earliestOfStatement(now));
     }
     if (outdated || !usedByAnyAttempt || validAt == 0) {
       validAt = snapshot;
@@ -194,6 +220,7 @@ public final class StartTimeOrder {
     validSnapshot = 0;
     reuseForbidden = false;
     earliestMicros = 0;
+    followed = 0;
     outdated = false;
     usedByAnyAttempt = false;
     inUse = false;

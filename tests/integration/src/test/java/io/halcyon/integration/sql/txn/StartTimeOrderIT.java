@@ -253,6 +253,29 @@ class StartTimeOrderIT {
     assertLedgerCounts(2);
   }
 
+  /// Timestamps are as far ahead of the router's clock as after a change of leader.
+  @ParameterizedTest
+  @ValueSource(strings = {"now()", "clock_timestamp()", "statement_timestamp()"})
+  void aTimeThatWasAskedForBetweenTwoCommitsSeparatesThem(String clock) {
+    cluster.routerClock().offset(Duration.ofMillis(-300));
+    first.ok("UPDATE account SET n = " + clock.hashCode());
+    String time = second.run("SELECT (%s)::text".formatted(clock));
+    first.ok("UPDATE account SET n = 0");
+
+    assertThat(second.run("SELECT max(n) FROM account AS OF SYSTEM TIME '%s'".formatted(time)))
+        .isEqualTo("" + clock.hashCode());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"now()", "'-0s'"})
+  void aReadAtThePresentHasTheLastCommit(String time) {
+    cluster.routerClock().offset(Duration.ofMillis(-300));
+    first.ok("UPDATE account SET n = " + ~time.hashCode());
+
+    assertThat(second.run("SELECT max(n) FROM account AS OF SYSTEM TIME " + time))
+        .isEqualTo("" + ~time.hashCode());
+  }
+
   /// Many of these begin in the same millisecond.
   @ParameterizedTest
   @ValueSource(strings = {"%s", "BEGIN; %s; COMMIT"})
