@@ -2,12 +2,18 @@ package io.halcyon.client;
 
 import com.google.protobuf.ByteString;
 import io.halcyon.client.rpc.UnaryMethod;
+import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.proto.v1.GrantLeaseRequest;
 import io.halcyon.proto.v1.KeepAliveRequest;
+import io.halcyon.proto.v1.KeyValue;
 import io.halcyon.proto.v1.LeaseStatus;
+import io.halcyon.proto.v1.ListLeasedKeysRequest;
+import io.halcyon.proto.v1.ListLeasedKeysResponse;
 import io.halcyon.proto.v1.RevokeLeaseRequest;
 import io.halcyon.proto.v1.TimeToLiveRequest;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /// Grants, renews and revokes leases. When a lease expires or is revoked, the cluster atomically
@@ -70,6 +76,39 @@ public final class Leases {
     RevokeLeaseRequest request =
         RevokeLeaseRequest.newBuilder().setLease(id).setRequestId(calls.nextId()).build();
     return calls.write(UnaryMethod.REVOKE, request).getExisted();
+  }
+
+  /// The keys of a range that are attached to leases in one snapshot.
+  ///
+  /// @param keys in no order and without values; each expires at the deadline of its lease
+  public record LeasedKeys(HlcTimestamp timestamp, List<Entry> keys) {
+    public LeasedKeys {
+      keys = List.copyOf(keys);
+    }
+  }
+
+  /// Returns the keys of a range that are attached to the leases of any role. It reads the present
+  /// unless the options name a timestamp.
+  public LeasedKeys keys(KeyRange range, ReadOptions options) {
+    ListLeasedKeysRequest.Builder request =
+        ListLeasedKeysRequest.newBuilder()
+            .setStart(KeyWrites.bound(range.start()))
+            .setEnd(KeyWrites.bound(range.end()))
+            .setAtTimestamp(options instanceof ReadOptions.At at ? at.timestamp().packed() : 0);
+    List<Entry> keys = new ArrayList<>();
+    do {
+      ListLeasedKeysResponse page = calls.read(UnaryMethod.LIST_LEASED_KEYS, request.build());
+      for (KeyValue key : page.getKeysList()) {
+        keys.add(
+            new Entry(
+                key.getKey().toByteArray(),
+                new byte[0],
+                new HlcTimestamp(key.getTimestamp()),
+                key.getExpiresAtMillis()));
+      }
+      request.setAtTimestamp(page.getReadTimestamp()).setPageToken(page.getNextPageToken());
+    } while (request.getPageToken() != 0);
+    return new LeasedKeys(new HlcTimestamp(request.getAtTimestamp()), keys);
   }
 
   /// Returns a lease's remaining time and its keys; empty if the lease has ended.

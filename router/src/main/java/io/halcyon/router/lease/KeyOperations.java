@@ -12,6 +12,7 @@ import io.halcyon.proto.v1.DeleteResponse;
 import io.halcyon.proto.v1.Fence;
 import io.halcyon.proto.v1.GetResponse;
 import io.halcyon.proto.v1.KeyValue;
+import io.halcyon.proto.v1.ListLeasedKeysRequest;
 import io.halcyon.proto.v1.OneShotRequest;
 import io.halcyon.proto.v1.OneShotResponse;
 import io.halcyon.proto.v1.OneShotStep;
@@ -87,6 +88,10 @@ public final class KeyOperations implements LeaseStatements {
 
   /// Returns the privileges that a count needs.
   public static List<KeyAccess> uses(CountRequest request) {
+    return List.of(use(KeyRight.READ, UserKeys.range(request.getStart(), request.getEnd())));
+  }
+
+  public static List<KeyAccess> uses(ListLeasedKeysRequest request) {
     return List.of(use(KeyRight.READ, UserKeys.range(request.getStart(), request.getEnd())));
   }
 

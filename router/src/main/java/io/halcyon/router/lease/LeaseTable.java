@@ -7,14 +7,17 @@ import io.halcyon.proto.internal.v1.StoredLease;
 import io.halcyon.router.txn.kv.KvTransaction;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Row;
+import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.Value;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and writes leases within one transaction.
@@ -60,6 +63,17 @@ final class LeaseTable {
             visitor.accept(
                 LeaseKeys.idOfLease(row.key()),
                 Objects.requireNonNull(parse(row.version().value()))));
+  }
+
+  /// Returns some of the leases that follow an id, in order; none only if there are none.
+  SequencedMap<Long, StoredLease> after(long id, int count) {
+    SequencedMap<Long, StoredLease> leases = new LinkedHashMap<>();
+    for (Row row :
+        txn.first(new Span(LeaseKeys.lease(id).next(), LeaseKeys.leases().end()), count)) {
+      leases.put(
+          LeaseKeys.idOfLease(row.key()), Objects.requireNonNull(parse(row.version().value())));
+    }
+    return leases;
   }
 
   boolean isExpired(StoredLease lease) {
@@ -172,11 +186,16 @@ final class LeaseTable {
   }
 
   /// @param current false if the key has been written or deleted since
-  record Attachment(Key entry, Key key, boolean current) {}
+  record Attachment(Key entry, Key key, long timestamp, boolean current) {}
 
   List<Attachment> attachments(long id) {
+    return attachments(id, _ -> true);
+  }
+
+  List<Attachment> attachments(long id, Predicate<Key> wanted) {
     List<Row> entries = new ArrayList<>();
     txn.scan(LeaseKeys.attachments(id), LeaseKeys.lease(id), entries::add);
+    entries.removeIf(entry -> !wanted.test(new Key(content(entry))));
     List<Attachment> attachments = new ArrayList<>();
     for (int from = 0; from < entries.size(); from += KEYS_PER_READ) {
       List<Row> part = entries.subList(from, Math.min(entries.size(), from + KEYS_PER_READ));
@@ -186,7 +205,8 @@ final class LeaseTable {
         boolean current =
             row.version().exists()
                 && row.version().timestamp() == part.get(i).version().timestamp();
-        attachments.add(new Attachment(part.get(i).key(), row.key(), current));
+        attachments.add(
+            new Attachment(part.get(i).key(), row.key(), row.version().timestamp(), current));
       }
     }
     return attachments;

@@ -4,7 +4,10 @@ import com.google.protobuf.ByteString;
 import io.halcyon.proto.internal.v1.StoredLease;
 import io.halcyon.proto.v1.GrantLeaseRequest;
 import io.halcyon.proto.v1.KeepAliveRequest;
+import io.halcyon.proto.v1.KeyValue;
 import io.halcyon.proto.v1.LeaseStatus;
+import io.halcyon.proto.v1.ListLeasedKeysRequest;
+import io.halcyon.proto.v1.ListLeasedKeysResponse;
 import io.halcyon.proto.v1.RevokeLeaseRequest;
 import io.halcyon.proto.v1.RevokeLeaseResponse;
 import io.halcyon.proto.v1.TimeToLiveRequest;
@@ -13,12 +16,18 @@ import io.halcyon.router.txn.kv.KvTransactions;
 import io.halcyon.router.txn.kv.KvTransactions.IdentifiedRequest;
 import io.halcyon.router.txn.kv.KvTransactions.Outcome;
 import io.halcyon.router.txn.kv.KvTransactions.Requester;
+import io.halcyon.txn.record.Span;
 import java.time.Duration;
 
 /// Grants, renews, revokes and describes leases. Thread-safe. Blocks; call it from virtual threads.
 public final class Leases {
   private static final Duration TTL_MIN = Duration.ofSeconds(1);
   private static final Duration TTL_MAX = Duration.ofDays(365);
+
+  private static final int PAGE_LEASES = 64;
+
+  /// A page of keys ends with the lease that takes it past this size.
+  private static final int PAGE_BYTES = 1 << 20;
 
   private final KvTransactions transactions;
 
@@ -123,6 +132,41 @@ public final class Leases {
           }
           return status.build();
         });
+  }
+
+  /// Returns a page of the attached keys of a range. Its token is the id of its last lease.
+  public ListLeasedKeysResponse listKeys(ListLeasedKeysRequest request, Requester requester) {
+    Span range = UserKeys.range(request.getStart(), request.getEnd());
+    return transactions.readAsAsked(
+        request.getAtTimestamp(),
+        requester.millis(),
+        txn -> {
+          LeaseTable leases = new LeaseTable(txn);
+          var page = ListLeasedKeysResponse.newBuilder();
+          long bytes = 0;
+          for (var lease : leases.after(request.getPageToken(), PAGE_LEASES).entrySet()) {
+            for (LeaseTable.Attachment each : leases.attachments(lease.getKey(), range::contains)) {
+              if (each.current()) {
+                KeyValue key = pair(each, lease.getValue());
+                page.addKeys(key);
+                bytes += key.getSerializedSize();
+              }
+            }
+            page.setNextPageToken(lease.getKey());
+            if (bytes >= PAGE_BYTES) {
+              break;
+            }
+          }
+          return page.setReadTimestamp(txn.readTimestamp()).build();
+        });
+  }
+
+  private static KeyValue pair(LeaseTable.Attachment attached, StoredLease lease) {
+    return KeyValue.newBuilder()
+        .setKey(UserKeys.user(ByteString.copyFrom(attached.key().bytes())))
+        .setTimestamp(attached.timestamp())
+        .setExpiresAtMillis(lease.getDeadlineMillis())
+        .build();
   }
 
   private static LeaseStatus.Builder alive(long id, StoredLease lease, long remainingMillis) {

@@ -73,7 +73,11 @@ final class CallPolicies {
             + " Count");
     // The Java client opens this stream even if it runs only SQL. Each operation is authorized.
     unrecorded(SQL, MISC, KvGrpc.SERVICE_NAME, "Pipeline");
-    unrecorded(KEY_VALUE, MISC, LeasesGrpc.SERVICE_NAME, "Grant KeepAlive Revoke TimeToLive");
+    unrecorded(
+        KEY_VALUE,
+        MISC,
+        LeasesGrpc.SERVICE_NAME,
+        "Grant KeepAlive Revoke TimeToLive ListLeasedKeys");
     unrecorded(
         KEY_VALUE, MISC, LocksGrpc.SERVICE_NAME, "Acquire Release Proclaim GetHolder Observe");
     unrecorded(KEY_VALUE, MISC, TransactionsGrpc.SERVICE_NAME, "Session Execute Status");

@@ -5,9 +5,12 @@ import io.halcyon.proto.v1.GrantLeaseRequest;
 import io.halcyon.proto.v1.KeepAliveRequest;
 import io.halcyon.proto.v1.LeaseStatus;
 import io.halcyon.proto.v1.LeasesGrpc;
+import io.halcyon.proto.v1.ListLeasedKeysRequest;
+import io.halcyon.proto.v1.ListLeasedKeysResponse;
 import io.halcyon.proto.v1.RevokeLeaseRequest;
 import io.halcyon.proto.v1.RevokeLeaseResponse;
 import io.halcyon.proto.v1.TimeToLiveRequest;
+import io.halcyon.router.lease.KeyOperations;
 import io.halcyon.router.lease.Leases;
 import java.util.List;
 
@@ -39,5 +42,11 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
   @Override
   public void timeToLive(TimeToLiveRequest request, StreamObserver<LeaseStatus> observer) {
     calls.unary(request, List::of, leases::timeToLive, observer);
+  }
+
+  @Override
+  public void listLeasedKeys(
+      ListLeasedKeysRequest request, StreamObserver<ListLeasedKeysResponse> observer) {
+    calls.unary(request, () -> KeyOperations.uses(request), leases::listKeys, observer);
   }
 }

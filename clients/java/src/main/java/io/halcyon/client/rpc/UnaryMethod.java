@@ -16,6 +16,8 @@ import io.halcyon.proto.v1.KeepAliveRequest;
 import io.halcyon.proto.v1.KvGrpc;
 import io.halcyon.proto.v1.LeaseStatus;
 import io.halcyon.proto.v1.LeasesGrpc;
+import io.halcyon.proto.v1.ListLeasedKeysRequest;
+import io.halcyon.proto.v1.ListLeasedKeysResponse;
 import io.halcyon.proto.v1.LockHolder;
 import io.halcyon.proto.v1.LocksGrpc;
 import io.halcyon.proto.v1.OneShotRequest;
@@ -56,6 +58,8 @@ public final class UnaryMethod<Q, R> {
       new UnaryMethod<>(LeasesGrpc.getRevokeMethod());
   public static final UnaryMethod<TimeToLiveRequest, LeaseStatus> TIME_TO_LIVE =
       new UnaryMethod<>(LeasesGrpc.getTimeToLiveMethod());
+  public static final UnaryMethod<ListLeasedKeysRequest, ListLeasedKeysResponse> LIST_LEASED_KEYS =
+      new UnaryMethod<>(LeasesGrpc.getListLeasedKeysMethod());
   public static final UnaryMethod<ProtectFeedRequest, ProtectFeedResponse> PROTECT_FEED =
       new UnaryMethod<>(FeedsGrpc.getProtectFeedMethod());
   public static final UnaryMethod<AcquireRequest, AcquireResponse> ACQUIRE =

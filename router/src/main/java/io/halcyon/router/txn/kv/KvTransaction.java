@@ -111,6 +111,11 @@ public final class KvTransaction {
     }
   }
 
+  /// Returns up to `count` of the first committed rows of a range; none only if it has none.
+  public List<Row> first(Span range, int count) {
+    return rows(new TxnCommand.Scan(range, count, false, TransactionDriver.READ_BYTES_MAX)).rows();
+  }
+
   /// Buffers a write; null deletes.
   public void write(Key key, @Nullable Value value) {
     writes.put(key, value);

@@ -133,6 +133,11 @@ public final class KvTransactions {
         null);
   }
 
+  /// As {@link #read}, at a timestamp that a client has given; 0 for the present.
+  public <R> R readAsAsked(long timestamp, long millis, Function<KvTransaction, R> body) {
+    return read(timestamp == 0 ? 0 : transactions.checkReadTimestamp(timestamp), millis, body);
+  }
+
   /// Runs an idempotent transaction, whose outcome is not stored.
   public <R> R update(long millis, Function<KvTransaction, R> body) {
     return runWithRetries(

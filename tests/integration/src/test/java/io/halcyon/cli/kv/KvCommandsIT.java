@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.cli.Run;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.cli.shell.Shell;
+import io.halcyon.client.WriteOptions;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.HalcyonTest;
 import java.io.ByteArrayInputStream;
@@ -130,6 +131,25 @@ class KvCommandsIT {
       Path copy = directory.resolve("copy-" + name);
       assertThat(halcyon("kv", "export", "--prefix", "port/", copy.toString()).code()).isZero();
       assertThat(copy).hasSameTextualContentAs(file);
+    }
+  }
+
+  /// There are more leases than one page has.
+  @Test
+  void anExportedKeyExpiresAtTheDeadlineOfItsLease() {
+    for (int i = 0; i < 70; i++) {
+      long lease = cluster.client().leases().create(Duration.ofHours(1));
+      cluster.client().put("held/" + i, "leased", WriteOptions.DEFAULT.withLease(lease));
+    }
+    cluster.client().put("held/7", "detached");
+
+    for (String format : List.of("jsonl", "csv")) {
+      String out = halcyon("kv", "export", "--prefix=held/", "--format=" + format, "-").out();
+      assertThat(out.lines().filter(line -> line.matches(".*leased.*\\d:\\d\\d.*Z.*"))).hasSize(69);
+      assertThat(out.lines().filter(line -> line.contains("detached")))
+          .singleElement()
+          .asString()
+          .doesNotContain("Z");
     }
   }
 

@@ -5,13 +5,18 @@ import io.halcyon.cli.output.Progress;
 import io.halcyon.cli.transfer.ExportFormat;
 import io.halcyon.cli.transfer.Exporter;
 import io.halcyon.client.Entry;
+import io.halcyon.client.Leases.LeasedKeys;
+import io.halcyon.client.ReadOptions;
 import io.halcyon.client.Scan;
 import java.io.IOException;
 import java.io.Writer;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -57,16 +62,25 @@ final class ExportCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     ExportFormat chosen = format == null ? ExportFormat.of(file) : format;
-    Scan scan = range.scan(options).options(read.options(options)).pageSize(PAGE_PAIRS);
+    Scan all = range.scan(options).pageSize(PAGE_PAIRS);
+    ReadOptions asked = read.options(options);
     try (var lease = options.connect();
         var progress = new Progress(context.terminal(), "records");
         Writer writer = open()) {
+      LeasedKeys leased = lease.client().leases().keys(range.keys(options), asked);
+      Scan scan = all.options(ReadOptions.at(leased.timestamp()));
+      Map<ByteBuffer, Long> deadlines = new HashMap<>();
+      leased
+          .keys()
+          .forEach(
+              key -> deadlines.merge(ByteBuffer.wrap(key.key()), key.expiresAtMillis(), Math::min));
       boolean expiryColumn =
           chosen != ExportFormat.JSONL
-              && anyExpires(lease.client().scan(scan.keysOnly()).iterator());
-      Exporter.Result result =
-          Exporter.run(
-              lease.client().scan(scan).iterator(), chosen, expiryColumn, writer, progress);
+              && (!deadlines.isEmpty()
+                  || anyExpires(lease.client().scan(scan.keysOnly()).iterator()));
+      Iterator<Entry> pairs =
+          lease.client().scan(scan).stream().map(pair -> withDeadline(pair, deadlines)).iterator();
+      Exporter.Result result = Exporter.run(pairs, chosen, expiryColumn, writer, progress);
       Duration took = progress.elapsed();
       progress.clear();
       context
@@ -77,6 +91,14 @@ final class ExportCommand implements Callable<Integer> {
               result.pairs(), ByteCount.show(result.bytes()), took.toMillis() / 1000.0);
       return 0;
     }
+  }
+
+  /// A file holds no leases, so a leased pair expires at its lease's deadline, as in a backup.
+  private static Entry withDeadline(Entry pair, Map<ByteBuffer, Long> deadlines) {
+    Long deadline = deadlines.get(ByteBuffer.wrap(pair.key()));
+    return deadline == null || (pair.expiresAtMillis() != 0 && pair.expiresAtMillis() < deadline)
+        ? pair
+        : new Entry(pair.key(), pair.value(), pair.timestamp(), deadline);
   }
 
   private static boolean anyExpires(Iterator<Entry> keys) {
