@@ -166,6 +166,7 @@ public final class Node implements AutoCloseable {
             new NodeServer.Services(
                 services.shards(),
                 services.membership(),
+                peers,
                 services.admin(),
                 services.history(config.replica()),
                 metrics.operations(physical),
@@ -197,6 +198,7 @@ public final class Node implements AutoCloseable {
     this.clockWatch =
         peers.clockWatch(clocks.time(), identityResolver.clockHost(addresses.rpc(), this::active));
     this.stopMonitoringStalls = StallMonitor.INSTANCE.retain();
+    metrics.gauge("halcyon.relay.tunnels", "Connections relayed for routers", server::tunnelCount);
     metrics.watch(clock);
     metrics.watch(clocks.time());
     metrics.watch(storage);

@@ -1,6 +1,7 @@
 package io.halcyon.router;
 
 import io.halcyon.core.hlc.GuardedClock;
+import io.halcyon.proto.v1.RelayedLink;
 import io.halcyon.proto.v1.RouterList;
 import io.halcyon.router.activity.ClusterEvents;
 import io.halcyon.router.admin.ClusterAdmin;
@@ -12,6 +13,7 @@ import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.sql.SerializationFailures;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.rpc.version.Build;
+import java.util.List;
 import java.util.function.Supplier;
 
 /// A router's membership in the cluster: the cluster state, watches, the other routers and the
@@ -54,12 +56,15 @@ record ClusterComponent(
     RouterGauges.register(metrics, dispatch.transactions(), dispatch.txnSessions());
     PeerRouters peers = link.peerRouters(identity::name);
     SerializationFailures failures = new SerializationFailures(clock);
+    Supplier<List<RelayedLink>> relayedLinks = () -> link.relayedLinks(identity.shownAddress());
+    metrics.watchRelayedLinks(() -> relayedLinks.get().stream().map(RelayedLink::getNode).toList());
     ClusterIsolation isolation =
         new ClusterIsolation(
             peers,
             identity::shownAddress,
             config.sql().defaultIsolation().sqlName(),
-            failures::recent);
+            failures::recent,
+            relayedLinks);
     Supplier<RouterList> routers =
         () -> link.routers(Build.CURRENT.router(identity.id(), identity.shownAddress()).build());
     ClusterAdmin operators =

@@ -1,5 +1,7 @@
 package io.halcyon.rpc;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -42,20 +44,26 @@ public final class Channels {
   /// @param address `host:port`
   /// @throws IllegalArgumentException if the address is malformed
   public static ManagedChannel open(String address, ChannelConfig config, EventLoops loops) {
+    return open(address, config, loops, loops.routes());
+  }
+
+  /// Opens a channel with other routes than those of the loops.
+  public static ManagedChannel open(
+      String address, ChannelConfig config, EventLoops loops, Routes routes) {
     EventLoops.Substitutes substitutes = loops.substitutes();
     if (substitutes != null) {
       return substitutes.channel(address);
     }
     UnansweredCalls unanswered = new UnansweredCalls();
     NettyChannelBuilder builder =
-        configured(address, config, loops.group(), loops, unanswered::onReceived)
+        configured(address, config, loops.group(), loops)
             .intercept(unanswered);
     if (loops.addresses() == null) {
       // This is a client. Without a retry policy, gRPC retries only calls that no server has seen,
       // such as a call on a connection that just reached its maximum age.
       builder.enableRetry();
     }
-    ManagedChannel channel = builder.build();
+    ManagedChannel channel = routes.open(address, sockets -> build(builder, sockets, loops, unanswered::onReceived));
     unanswered.attach(channel);
     keepDialling(channel);
     return channel;
@@ -78,8 +86,16 @@ public final class Channels {
   /// Opens a channel whose connections all live on one loop, for a stream that has its own {@link
   /// KeepAliveMonitor}. gRPC's keepalive has a fixed timeout, and must not end the stream first.
   static ManagedChannel openOn(EventLoop loop, EventLoops loops, String address) {
-    return configured(address, ChannelConfig.DEFAULT, loop, loops, () -> {})
-        .keepAliveTimeout(1, TimeUnit.MINUTES)
+    NettyChannelBuilder builder =
+        configured(address, ChannelConfig.DEFAULT, loop, loops)
+            .keepAliveTimeout(1, TimeUnit.MINUTES);
+    return loops.routes().open(address, sockets -> build(builder, sockets, loops, () -> {}));
+  }
+
+  private static ManagedChannel build(
+      NettyChannelBuilder builder, ChannelFactory<? extends Channel> sockets, EventLoops loops, Runnable onReceived) {
+    return builder
+        .channelFactory(() -> loops.watched(sockets.newChannel(), onReceived), InetSocketAddress.class)
         .build();
   }
 
@@ -87,8 +103,7 @@ public final class Channels {
       String address,
       ChannelConfig config,
       EventLoopGroup group,
-      EventLoops loops,
-      Runnable onReceived) {
+      EventLoops loops) {
     NettyChannelBuilder builder = builder(address, loops.addresses());
     Tls tls = loops.tls();
     if (tls == null) {
@@ -100,7 +115,6 @@ public final class Channels {
       }
     }
     return builder
-        .channelFactory(() -> loops.watchedSocket(onReceived), InetSocketAddress.class)
         .eventLoopGroup(group)
         .withOption(ChannelOption.TCP_NODELAY, true)
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)

@@ -1,5 +1,6 @@
 package io.halcyon.rpc;
 
+import io.netty.channel.Channel;
 import io.grpc.ManagedChannel;
 import io.halcyon.rpc.tls.Tls;
 import io.netty.channel.ChannelFactory;
@@ -34,6 +35,7 @@ public final class EventLoops implements AutoCloseable {
   private final @Nullable AddressBook addresses;
   private final ChannelFactory<NioSocketChannel> sockets;
   private final SilentConnections silent = new SilentConnections();
+  private volatile Routes routes;
 
   private final @Nullable Substitutes substitutes;
 
@@ -53,6 +55,7 @@ public final class EventLoops implements AutoCloseable {
       @Nullable Substitutes substitutes) {
     this.substitutes = substitutes;
     this.sockets = sockets;
+    this.routes = Routes.over(sockets);
     this.addresses = addresses;
     this.tls = tls;
     this.clientContext = tls == null ? null : GrpcSecurity.clientContext(tls);
@@ -92,11 +95,19 @@ public final class EventLoops implements AutoCloseable {
     return sockets;
   }
 
-  /// Creates the socket of a gRPC connection; see {@link SilentConnections#watch}.
-  NioSocketChannel watchedSocket(Runnable onReceived) {
-    NioSocketChannel socket = sockets.newChannel();
+  /// Returns the new socket of a gRPC connection; see {@link SilentConnections#watch}.
+  Channel watched(Channel socket, Runnable onReceived) {
     silent.watch(socket, onReceived);
     return socket;
+  }
+
+  /// Sets the routes of the channels that are opened from now on. Until then, all are direct.
+  public void routeWith(Routes chosen) {
+    routes = chosen;
+  }
+
+  Routes routes() {
+    return routes;
   }
 
   @Nullable AddressBook addresses() {
@@ -139,7 +150,7 @@ public final class EventLoops implements AutoCloseable {
   }
 
   /// Returns the loop of the calling thread; null on other threads.
-  @Nullable EventLoop current() {
+  public @Nullable EventLoop current() {
     for (EventExecutor executor : group) {
       if (executor.inEventLoop() && executor instanceof EventLoop loop) {
         return loop;

@@ -1,6 +1,11 @@
 package io.halcyon.node.rpc;
 
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
@@ -35,6 +40,7 @@ import io.halcyon.proto.v1.AdminGrpc;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterRequest;
 import io.halcyon.proto.v1.GetClusterResponse;
+import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.RouterList;
 import io.halcyon.rpc.Channels;
 import io.halcyon.rpc.EventLoops;
@@ -42,8 +48,10 @@ import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.clock.ClockWatch;
 import io.halcyon.rpc.state.ClusterDeltas;
 import io.halcyon.rpc.version.RouterDiscovery;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -71,6 +79,39 @@ public final class GrpcPeers implements Peers, AutoCloseable {
   @Override
   public RouterList routers(ClusterState state) {
     return RouterDiscovery.discover(state, this::channel);
+  }
+
+  /// Returns the socket address at which a node has just answered as itself. The answer comes over
+  /// this node's own TLS connection, so a recorded address at which something else listens fails.
+  CompletableFuture<SocketAddress> locate(String clusterId, NodeRecord node) {
+    ClientCall<HelloRequest, HelloResponse> call =
+        channel(node.getRpcAddress())
+            .newCall(
+                MembershipGrpc.getHelloMethod(),
+                CallOptions.DEFAULT.withDeadlineAfter(stretched(DEADLINE_MILLIS)));
+    CompletableFuture<SocketAddress> found = new CompletableFuture<>();
+    call.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onMessage(HelloResponse hello) {
+            SocketAddress address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+            if (address != null
+                && hello.getClusterId().equals(clusterId)
+                && hello.getNodeId() == node.getId()) {
+              found.complete(address);
+            }
+          }
+
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            found.completeExceptionally(status.asException());
+          }
+        },
+        new Metadata());
+    call.request(1);
+    call.sendMessage(HelloRequest.getDefaultInstance());
+    call.halfClose();
+    return found;
   }
 
   private ManagedChannel channel(String address) {

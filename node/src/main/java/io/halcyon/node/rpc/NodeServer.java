@@ -21,12 +21,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The node's gRPC server. It serves the shards' pipeline, watches, checkpoints, membership, the
-/// relay between routers, and administration.
+/// relays between routers and to other nodes, and administration.
 public final class NodeServer implements AutoCloseable {
   private final RpcServer server;
   private final OpenStreams streams;
+  private final RelayService relay;
 
-  private NodeServer(RpcServer server, OpenStreams streams) {
+  private NodeServer(RpcServer server, OpenStreams streams, RelayService relay) {
+    this.relay = relay;
     this.server = server;
     this.streams = streams;
   }
@@ -46,6 +48,9 @@ public final class NodeServer implements AutoCloseable {
       throws IOException {
     OpenStreams streams = new OpenStreams();
     FrameServer frames = new FrameServer(FrameServerConfig.DEFAULT, services.responsePool(), loops);
+    RelayService relay =
+        new RelayService(
+            services.membership().view()::current, services.peers()::locate, loops, streams);
     RpcServer server =
         RpcServer.builder(RpcServerConfig.at(address), loops)
             .blocking(
@@ -65,13 +70,14 @@ public final class NodeServer implements AutoCloseable {
             .blocking(new RoutersService(streams).bindService())
             .blocking(new AdminService(services.admin()).bindService())
             .blocking(new NodeHistoryService(services.history()).bindService())
+            .service(relay.bindService())
             .frames(frames)
             .bounded(
                 services.watchPool(),
                 MessageMemoryPool.ofTransport(clock.physical(), loops.next()),
                 ShardsGrpc.getWatchShardMethod().getFullMethodName()::equals)
             .start();
-    return new NodeServer(server, streams);
+    return new NodeServer(server, streams, relay);
   }
 
   /// The dependencies of the services.
@@ -82,6 +88,7 @@ public final class NodeServer implements AutoCloseable {
   public record Services(
       ShardsService.Host shards,
       MembershipPort membership,
+      GrpcPeers peers,
       AdminService.Host admin,
       NodeHistoryService.Host history,
       OperationMetrics metrics,
@@ -93,6 +100,11 @@ public final class NodeServer implements AutoCloseable {
 
   public int port() {
     return server.port();
+  }
+
+  /// Returns how many connections the node relays for routers.
+  public int tunnelCount() {
+    return relay.tunnelCount();
   }
 
   public void serving(boolean serving) {

@@ -25,6 +25,7 @@ public final class HealthChecks {
     }
     findings.addAll(
         IsolationFindings.of(cluster.getState(), cluster.getRouters().getIsolationList()));
+    findings.addAll(LinkFindings.of(cluster.getRouters().getRelayedLinksList()));
     // SQL would wait for a shard that has no leader.
     if (findings.stream().noneMatch(each -> each.severity() == Finding.Severity.CRITICAL)) {
       for (SqlCheck check : SqlCheck.values()) {

@@ -10,6 +10,8 @@ import io.halcyon.router.txn.TransactionEvents;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -22,12 +24,14 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 
 /// The router's counters, timers and gauges, scraped as Prometheus text. Thread-safe.
 public final class RouterMetrics implements KvEvents, DispatchEvents, AutoCloseable {
@@ -59,6 +63,7 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
   private final SqlMetrics sql = new SqlMetrics(registry, unsampledErrors);
 
   private volatile Runnable beforeScrape = () -> {};
+  private volatile Runnable updateRelayedLinks = () -> {};
 
   public RouterMetrics() {
     for (KvOperation operation : KvOperation.values()) {
@@ -111,6 +116,21 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
   /// @param showsNames false to label databases and roles with their OIDs
   public TenantMetrics tenants(boolean showsNames) {
     return new TenantMetrics(registry, showsNames);
+  }
+
+  /// Registers a series for each node that the router reaches only through a relay. Called once.
+  public void watchRelayedLinks(Supplier<List<Long>> nodes) {
+    MultiGauge relayed =
+        MultiGauge.builder("halcyon.router.link.relayed")
+            .description("1 for each node that the router reaches only through another node")
+            .register(registry);
+    updateRelayedLinks =
+        () ->
+            relayed.register(
+                nodes.get().stream()
+                    .<MultiGauge.Row<?>>map(
+                        node -> MultiGauge.Row.of(Tags.of("node_id", node.toString()), 1))
+                    .toList());
   }
 
   /// Sets what updates the series whose labels depend on the data.
@@ -199,6 +219,7 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
   /// Returns everything in the Prometheus text format.
   public String scrape() {
     beforeScrape.run();
+    updateRelayedLinks.run();
     return registry.scrape();
   }
 

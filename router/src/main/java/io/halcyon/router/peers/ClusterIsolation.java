@@ -1,6 +1,7 @@
 package io.halcyon.router.peers;
 
 import io.halcyon.proto.internal.v1.RouterAnswer;
+import io.halcyon.proto.v1.RelayedLink;
 import io.halcyon.proto.v1.RouterIsolation;
 import io.halcyon.proto.v1.RouterList;
 import java.util.Comparator;
@@ -10,14 +11,19 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Collects the default isolation and the recent serialization failures of all routers, for the
-/// health checks. Thread-safe.
+/// Collects the default isolation, the recent serialization failures and the relayed links of all
+/// routers, for the health checks. Thread-safe.
 ///
 /// @param address `host:port` of this router
 /// @param configured this router's `router.sql.default-isolation`, as SQL spells it
 /// @param recentFailures counts this router's recent serialization failures
+/// @param relayedLinks supplies this router's relayed links
 public record ClusterIsolation(
-    PeerRouters peers, Supplier<String> address, String configured, LongSupplier recentFailures) {
+    PeerRouters peers,
+    Supplier<String> address,
+    String configured,
+    LongSupplier recentFailures,
+    Supplier<List<RelayedLink>> relayedLinks) {
   /// The level of routers that do not have the setting.
   static final String BUILT_IN = "serializable";
 
@@ -41,7 +47,15 @@ public record ClusterIsolation(
         Stream.concat(Stream.of(local()), answers.stream().map(ClusterIsolation::report))
             .sorted(Comparator.comparing(RouterIsolation::getAddress))
             .toList();
-    return found.join().toBuilder().addAllIsolation(reports).build();
+    List<RelayedLink> links =
+        Stream.concat(
+                relayedLinks.get().stream(),
+                answers.stream().flatMap(answer -> answer.getRelayedLinksList().stream()))
+            .sorted(
+                Comparator.comparing(RelayedLink::getRouter)
+                    .thenComparingLong(RelayedLink::getNode))
+            .toList();
+    return found.join().toBuilder().addAllIsolation(reports).addAllRelayedLinks(links).build();
   }
 
   private static RouterIsolation report(RouterAnswer answer) {

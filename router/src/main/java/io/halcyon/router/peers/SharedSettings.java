@@ -107,6 +107,7 @@ public final class SharedSettings implements SystemSettings {
                 .setRouter(address.get())
                 .setStateVersion(version))
         .setIsolation(isolation.local())
+        .addAllRelayedLinks(isolation.relayedLinks().get())
         .build();
   }
 

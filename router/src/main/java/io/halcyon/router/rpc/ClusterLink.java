@@ -5,6 +5,7 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.load.Backoff;
 import io.halcyon.proto.internal.v1.MetricHistory;
 import io.halcyon.proto.internal.v1.RouterName;
+import io.halcyon.proto.v1.RelayedLink;
 import io.halcyon.proto.v1.RouterList;
 import io.halcyon.proto.v1.RouterStatus;
 import io.halcyon.router.admin.NodeAdmin;
@@ -26,9 +27,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The router's control channels to the nodes. They update the cluster view and carry watches,
-/// administrative calls and requests to peer routers. Thread-safe.
+/// administrative calls and requests to peer routers. The link also chooses the routes of all
+/// channels on its loops, including the batching streams. Thread-safe.
 public final class ClusterLink implements AutoCloseable {
   private final List<String> contacts;
+  private final NodeRoutes routes;
   private final NodeChannels channels;
   private final ClusterView view;
   private final ScheduledExecutorService loop;
@@ -43,6 +46,8 @@ public final class ClusterLink implements AutoCloseable {
       RetryConfig retry,
       PhysicalClock clock) {
     this.contacts = List.copyOf(contacts);
+    this.routes = new NodeRoutes(view, loops);
+    loops.routeWith(routes);
     this.channels = new NodeChannels(loops);
     this.view = view;
     this.loop = loops.next();
@@ -67,6 +72,16 @@ public final class ClusterLink implements AutoCloseable {
     Set<String> wanted = new HashSet<>(contacts);
     wanted.addAll(map.addresses().values());
     channels.retain(wanted);
+    routes.retain(wanted);
+  }
+
+  /// Returns the links to nodes that are relayed now.
+  ///
+  /// @param own this router's address
+  public List<RelayedLink> relayedLinks(String own) {
+    return routes.relayedLinks().stream()
+        .map(link -> link.toBuilder().setRouter(own).build())
+        .toList();
   }
 
   /// Returns a monitor of the router's clock that polls the nodes over these channels.
@@ -120,5 +135,6 @@ public final class ClusterLink implements AutoCloseable {
     }
     feed.close();
     channels.close();
+    routes.close();
   }
 }
