@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,11 +27,23 @@ final class RoutersService extends RoutersGrpc.RoutersImplBase {
   /// Shorter than a router's timeout for the node, so that it learns which peer did not respond.
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
+  /// How long a router whose stream has broken is reported as silent. It is on its way to another
+  /// node, and no node would report it meanwhile.
+  private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(3);
+
   private final OpenStreams streams;
+  private final Executor afterMove;
   private final Map<Long, RouterStream> routerStreams = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong();
 
   RoutersService(OpenStreams streams) {
+    this(
+        streams, CompletableFuture.delayedExecutor(MOVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+  }
+
+  /// @param afterMove runs a task when a router has had time to reach another node
+  RoutersService(OpenStreams streams, Executor afterMove) {
+    this.afterMove = afterMove;
     this.streams = streams;
   }
 
@@ -52,6 +65,7 @@ final class RoutersService extends RoutersGrpc.RoutersImplBase {
         routerStreams.entrySet().stream()
             .filter(each -> each.getKey() != request.getAsker().getId())
             .map(Map.Entry::getValue)
+            .filter(other -> !(other.ended && request.getListRouters()))
             .toList();
     BlockingQueue<RelayedAnswer> answers = new LinkedBlockingQueue<>();
     for (RouterStream other : others) {
@@ -73,6 +87,7 @@ final class RoutersService extends RoutersGrpc.RoutersImplBase {
     private final OpenStreams.Outgoing<RelayedQuestion> questions;
     private final Map<Long, CompletableFuture<RelayedAnswer>> awaited = new ConcurrentHashMap<>();
     private volatile @Nullable RouterName name;
+    private volatile boolean ended;
 
     RouterStream(OpenStreams.Outgoing<RelayedQuestion> questions) {
       this.questions = questions;
@@ -113,11 +128,13 @@ final class RoutersService extends RoutersGrpc.RoutersImplBase {
 
     @Override
     public void onCompleted() {
-      questions.fail(new Failure.Invalid("a router attends until it cancels the call"));
+      routerStreams.values().remove(this);
+      questions.fail(new Failure.Unavailable("the router has stopped"));
     }
 
     void onClosed() {
-      routerStreams.values().remove(this);
+      ended = true;
+      afterMove.execute(() -> routerStreams.values().remove(this));
       streams.ended(questions);
     }
   }

@@ -34,6 +34,7 @@ public final class ClusterLink implements AutoCloseable {
   private final NodeRoutes routes;
   private final NodeChannels channels;
   private final ClusterView view;
+  private final LostNodes lostNodes;
   private final ScheduledExecutorService loop;
   private final Backoff backoff;
   private final ClusterFeed feed;
@@ -50,6 +51,7 @@ public final class ClusterLink implements AutoCloseable {
     loops.routeWith(routes);
     this.channels = new NodeChannels(loops);
     this.view = view;
+    this.lostNodes = new LostNodes(clock);
     this.loop = loops.next();
     this.backoff = retry.backoff();
     this.feed = new ClusterFeed(contacts, channels, view, loop, backoff, clock);
@@ -73,6 +75,7 @@ public final class ClusterLink implements AutoCloseable {
     wanted.addAll(map.addresses().values());
     channels.retain(wanted);
     routes.retain(wanted);
+    lostNodes.update(map.activeAddresses());
   }
 
   /// Returns the links to nodes that are relayed now.
@@ -116,7 +119,7 @@ public final class ClusterLink implements AutoCloseable {
   ///
   /// @param own supplies this router's name
   public PeerRouters peerRouters(Supplier<RouterName> own) {
-    return new GrpcPeerRouters(channels, view, own);
+    return new GrpcPeerRouters(channels, view, lostNodes, own);
   }
 
   /// Starts serving requests from peer routers. Must be called only once.

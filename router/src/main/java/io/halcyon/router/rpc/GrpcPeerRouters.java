@@ -25,8 +25,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Sends a request to the peer routers through all active nodes. Each router holds a relay stream
-/// to one of those nodes.
-record GrpcPeerRouters(NodeChannels channels, ClusterView view, Supplier<RouterName> sender)
+/// to one of those nodes, or is moving there from a lost node, which counts as unresponsive.
+record GrpcPeerRouters(
+    NodeChannels channels, ClusterView view, LostNodes lostNodes, Supplier<RouterName> sender)
     implements PeerRouters {
   private static final Duration NODE_TIMEOUT = Duration.ofSeconds(3);
 
@@ -36,6 +37,7 @@ record GrpcPeerRouters(NodeChannels channels, ClusterView view, Supplier<RouterN
     if (nodes.isEmpty()) {
       return new Responses(List.of(), List.of("any node"));
     }
+    List<String> lost = lostNodes.recent(nodes);
     RelayedQuestion relayed =
         RelayedQuestion.newBuilder()
             .setAsker(sender.get())
@@ -59,7 +61,9 @@ record GrpcPeerRouters(NodeChannels channels, ClusterView view, Supplier<RouterN
       // as down.
       view.refresh();
     }
-    return responses;
+    List<String> unresponsive = new ArrayList<>(responses.unresponsive());
+    lost.forEach(node -> unresponsive.add("node " + node));
+    return new Responses(responses.responses(), unresponsive);
   }
 
   /// Collects the responses to one request. Guarded by its own lock.

@@ -16,8 +16,11 @@ import io.halcyon.proto.internal.v1.RouterQuestion;
 import io.halcyon.proto.internal.v1.RoutersGrpc;
 import io.halcyon.router.dispatch.LoopTimer;
 import io.halcyon.router.shardmap.ClusterView;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,12 +30,14 @@ import org.slf4j.LoggerFactory;
 /// active node, and switches to the next node when the stream ends or the node is no longer active
 /// (docs/internals/read-write-path.md#router-fan-out).
 ///
-/// Owned by its event loop; any thread may call {@link #start} and {@link #close}.
+/// Owned by its event loop; any thread may call {@link #start}, and any other {@link #close}.
 final class RouterRelayConnection implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(RouterRelayConnection.class);
 
   /// The maximum number of peer requests that are served concurrently.
   private static final int CONCURRENT_REQUESTS_MAX = 64;
+
+  private static final Duration LEAVE_TIMEOUT = Duration.ofMillis(300);
 
   private final RouterName name;
   private final Function<RouterQuestion, RouterAnswer> requestHandler;
@@ -84,7 +89,7 @@ final class RouterRelayConnection implements AutoCloseable {
   private void reconnect() {
     // A router that cannot serve the cluster version connects too, so that operators can find it.
     List<String> active = view.hasRefused() ? contacts : view.current().activeAddresses();
-    if (current != null && (closed || !active.contains(current.address))) {
+    if (current != null && !active.contains(current.address)) {
       current.call.cancel("the router attends this node no more", null);
       current = null;
     }
@@ -109,18 +114,29 @@ final class RouterRelayConnection implements AutoCloseable {
     return answer.build();
   }
 
+  /// Tells the node that this router stops, so that it is not reported as silent. Blocks briefly.
   @Override
   public void close() {
+    CompletableFuture<Boolean> left = new CompletableFuture<>();
     runOnLoop(() -> {
       closed = true;
-      reconnect();
+      Stream last = current;
+      current = null;
+      if (last == null) {
+        left.complete(true);
+      } else {
+        last.call.halfClose();
+        var _ = last.ended.thenAccept(left::complete);
+      }
     });
+    var _ = left.completeOnTimeout(false, LEAVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
   }
 
   /// One `Attend` call.
   private final class Stream extends ClientCall.Listener<RelayedQuestion> {
     private final String address;
     private final ClientCall<RelayedAnswer, RelayedQuestion> call;
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
     Stream(String address) {
       this.address = address;
@@ -152,6 +168,7 @@ final class RouterRelayConnection implements AutoCloseable {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
+      ended.complete(true);
       runOnLoop(() -> {
         if (this.equals(current)) {
           current = null;
