@@ -133,3 +133,16 @@ tests:
         eval_time: 26h1m
         exp_samples:
           - {labels: '{}', value: 1}
+  - name: a broken link is named by its router and its node
+    interval: 1m
+    input_series:
+      - {series: 'halcyon_router_link_relayed{pod="router-a", node_id="2"}', values: 1x5}
+      - {series: 'halcyon_router_link_relayed{pod="router-b", node_id="2"}', values: _x5 1}
+    alert_rule_test:
+      - alertname: HalcyonLinkBroken
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, pod: router-a, node_id: "2"}
+            exp_annotations:
+              summary: Router router-a cannot reach node 2, and sends through another node.
+              runbook: docs/operate/runbooks.md#halcyonlinkbroken

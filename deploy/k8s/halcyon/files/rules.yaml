@@ -118,6 +118,13 @@ groups:
         annotations:
           summary: "Router {{ $labels.pod }} has not received the cluster state yet: no node responds."
           runbook: docs/operate/runbooks.md#halcyonrouterwithoutring
+      - alert: HalcyonLinkBroken
+        expr: halcyon_router_link_relayed == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Router {{ or $labels.pod $labels.instance }} cannot reach node {{ $labels.node_id }}, and sends through another node.
+          runbook: docs/operate/runbooks.md#halcyonlinkbroken
       - alert: HalcyonDiskAlmostFull
         expr: halcyon_disk_free_bytes / halcyon_disk_capacity_bytes < 0.05
         for: 1m
