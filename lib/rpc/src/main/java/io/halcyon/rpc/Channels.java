@@ -1,11 +1,11 @@
 package io.halcyon.rpc;
 
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFactory;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.halcyon.rpc.tls.Tls;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -56,14 +56,14 @@ public final class Channels {
     }
     UnansweredCalls unanswered = new UnansweredCalls();
     NettyChannelBuilder builder =
-        configured(address, config, loops.group(), loops)
-            .intercept(unanswered);
+        configured(address, config, loops.group(), loops).intercept(unanswered);
     if (loops.addresses() == null) {
       // This is a client. Without a retry policy, gRPC retries only calls that no server has seen,
       // such as a call on a connection that just reached its maximum age.
       builder.enableRetry();
     }
-    ManagedChannel channel = routes.open(address, sockets -> build(builder, sockets, loops, unanswered::onReceived));
+    ManagedChannel channel =
+        routes.open(address, sockets -> build(builder, sockets, loops, unanswered::onReceived));
     unanswered.attach(channel);
     keepDialling(channel);
     return channel;
@@ -93,17 +93,18 @@ public final class Channels {
   }
 
   private static ManagedChannel build(
-      NettyChannelBuilder builder, ChannelFactory<? extends Channel> sockets, EventLoops loops, Runnable onReceived) {
+      NettyChannelBuilder builder,
+      ChannelFactory<? extends Channel> sockets,
+      EventLoops loops,
+      Runnable onReceived) {
     return builder
-        .channelFactory(() -> loops.watched(sockets.newChannel(), onReceived), InetSocketAddress.class)
+        .channelFactory(
+            () -> loops.watched(sockets.newChannel(), onReceived), InetSocketAddress.class)
         .build();
   }
 
   private static NettyChannelBuilder configured(
-      String address,
-      ChannelConfig config,
-      EventLoopGroup group,
-      EventLoops loops) {
+      String address, ChannelConfig config, EventLoopGroup group, EventLoops loops) {
     NettyChannelBuilder builder = builder(address, loops.addresses());
     Tls tls = loops.tls();
     if (tls == null) {

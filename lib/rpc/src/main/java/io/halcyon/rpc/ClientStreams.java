@@ -64,6 +64,7 @@ final class ClientStreams {
   private final ArrayDeque<ClientOperation> waiting = new ArrayDeque<>();
   private final FrameWriter writer = new FrameWriter();
   private final KeepAliveMonitor keepAlive;
+  private final Runnable onUnansweredPing;
   private final LongAdder frames = new LongAdder();
   private final LongAdder operations = new LongAdder();
   private final LongAdder connects = new LongAdder();
@@ -74,6 +75,7 @@ final class ClientStreams {
   private final Set<ClientCall<byte[], byte[]>> retired = new HashSet<>();
   private @Nullable ScheduledFuture<?> timer;
   private int failedAttempts;
+  private boolean pinged;
   private Failure problem = new Failure.Unavailable("not connected yet");
 
   ClientStreams(
@@ -82,7 +84,9 @@ final class ClientStreams {
       FrameConfig config,
       EventLoop loop,
       HlcExchange hlc,
-      Consumer<ClientOperation> released) {
+      Consumer<ClientOperation> released,
+      Runnable onUnansweredPing) {
+    this.onUnansweredPing = onUnansweredPing;
     this.channel = channel;
     this.method = method;
     this.config = config;
@@ -166,6 +170,7 @@ final class ClientStreams {
     if (state == State.CONNECTING) {
       state = State.UP;
       cancelTimer();
+      pinged = false;
       keepAlive.start();
       connects.increment();
     }
@@ -279,6 +284,10 @@ final class ClientStreams {
 
   /// Sends an empty frame, to which the server responds with an empty frame.
   private void ping() {
+    if (pinged) {
+      onUnansweredPing.run();
+    }
+    pinged = true;
     ClientCall<byte[], byte[]> current = call;
     if (current != null && current.isReady()) {
       current.sendMessage(writer.finish(hlc.hlc()));
@@ -296,6 +305,7 @@ final class ClientStreams {
 
   private void received(ClientCall<byte[], byte[]> attempt, byte[] frame) {
     if (attempt.equals(call)) {
+      pinged = false;
       keepAlive.onReceived();
     } else if (!retired.contains(attempt)) {
       return;

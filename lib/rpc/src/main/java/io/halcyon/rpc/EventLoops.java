@@ -1,8 +1,8 @@
 package io.halcyon.rpc;
 
-import io.netty.channel.Channel;
 import io.grpc.ManagedChannel;
 import io.halcyon.rpc.tls.Tls;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;

@@ -78,7 +78,13 @@ public final class FrameConnection implements AutoCloseable {
     this.loop = loops.group().next();
     this.streams =
         new ClientStreams(
-            Channels.openOn(loop, loops, address), hop.method(), config, loop, hlc, this::release);
+            Channels.openOn(loop, loops, address),
+            hop.method(),
+            config,
+            loop,
+            hlc,
+            this::release,
+            () -> loops.routes().onUnansweredPing(address));
   }
 
   /// Opens a connection. It connects immediately in the background, and reconnects whenever it

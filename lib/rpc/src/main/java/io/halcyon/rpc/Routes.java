@@ -15,6 +15,9 @@ public interface Routes {
   ManagedChannel open(
       String address, Function<ChannelFactory<? extends Channel>, ManagedChannel> build);
 
+  /// Reports that a server has left a ping unanswered. Must not block.
+  default void onUnansweredPing(String address) {}
+
   /// Returns routes that take all connections from one source.
   static Routes over(ChannelFactory<? extends Channel> sockets) {
     return (address, build) -> build.apply(sockets);

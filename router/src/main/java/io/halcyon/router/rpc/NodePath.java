@@ -13,15 +13,18 @@ import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One way to a node: the direct link, or tunnels through one relaying node.
 ///
-/// A path is suspect from when a new connection gets no prompt answer until any connection gets
-/// one. An answer is the first byte from the node itself, because the kernel of a paused process,
-/// or a proxy, also accepts connections. A connection costs nothing after its first byte.
+/// A path is suspect from when a ping or a new connection gets no prompt answer, until a new
+/// connection gets one. An answer is the first byte from the node itself, because the kernel of a
+/// paused process, or a proxy, also accepts connections. A connection costs nothing after its first
+/// byte.
 ///
 /// Thread-safe.
 final class NodePath implements ChannelFactory<Channel> {
@@ -37,6 +40,7 @@ final class NodePath implements ChannelFactory<Channel> {
   private final @Nullable Relay relay;
   private final Consumer<NodePath> onSuspect;
   private final CompletableFuture<NodePath> answered = new CompletableFuture<>();
+  private final Set<Channel> sockets = ConcurrentHashMap.newKeySet();
   private volatile boolean suspect;
 
   private NodePath(EventLoops loops, @Nullable Relay relay, Consumer<NodePath> onSuspect) {
@@ -69,6 +73,15 @@ final class NodePath implements ChannelFactory<Channel> {
     return relay != null;
   }
 
+  void suspect() {
+    suspect = true;
+    onSuspect.accept(this);
+  }
+
+  void trust() {
+    suspect = false;
+  }
+
   boolean isSuspect() {
     return suspect;
   }
@@ -95,6 +108,14 @@ final class NodePath implements ChannelFactory<Channel> {
     return socket;
   }
 
+  /// Breaks all connections, so that their calls fail now and not when a keepalive expires.
+  void abort() {
+    // From below gRPC, which would wait for the calls to end.
+    sockets.forEach(socket ->
+        LoopTimer.after(socket.eventLoop(), 0, () -> socket.unsafe().close(socket.voidPromise())));
+    close();
+  }
+
   /// Opens no more tunnels, and ends the open ones after a while.
   void drain() {
     if (relay != null) {
@@ -117,22 +138,29 @@ final class NodePath implements ChannelFactory<Channel> {
     public void channelRegistered(ChannelHandlerContext context) {
       long nanos = SystemClock.INSTANCE.stretch(ANSWER_TIMEOUT.toNanos());
       var _ = LoopTimer.after(context.executor(), nanos, this::onNoAnswer);
-      var _ = context.channel().closeFuture().addListener(_ -> onNoAnswer());
+      Channel socket = context.channel();
+      sockets.add(socket);
+      var _ =
+          socket
+              .closeFuture()
+              .addListener(_ -> {
+                sockets.remove(socket);
+                onNoAnswer();
+              });
       context.fireChannelRegistered();
     }
 
     private void onNoAnswer() {
       if (!settled) {
         settled = true;
-        suspect = true;
-        onSuspect.accept(NodePath.this);
+        suspect();
       }
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object bytes) {
       settled = true;
-      suspect = false;
+      trust();
       answered.complete(NodePath.this);
       context.fireChannelRead(bytes);
       context.pipeline().remove(this);

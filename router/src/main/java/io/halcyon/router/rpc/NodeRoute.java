@@ -75,6 +75,10 @@ final class NodeRoute implements AutoCloseable {
     return channel;
   }
 
+  void suspect() {
+    path.suspect();
+  }
+
   /// Describes the link if it is relayed, without the router's address.
   Optional<RelayedLink> relayedLink() {
     NodePath current = path;
@@ -112,7 +116,7 @@ final class NodeRoute implements AutoCloseable {
       for (NodeRecord node = nextToProbe(); node != null; node = nextToProbe()) {
         if (path.isSuspect()) {
           answers = 0;
-          search(node.getId());
+          recover(node.getId());
         } else if (path.isRelayed()) {
           answers = directLinkAnswersInInterval() ? answers + 1 : 0;
           if (answers == PROBES_BEFORE_RETURN) {
@@ -144,6 +148,19 @@ final class NodeRoute implements AutoCloseable {
     }
   }
 
+  /// A node that was only slow answers a new connection on the same path, which ends the suspicion.
+  private void recover(long node) throws InterruptedException {
+    ManagedChannel probe = path.probe(address);
+    try {
+      var _ = suspicions.tryAcquire(stretched(PROBE_TIMEOUT), TimeUnit.NANOSECONDS);
+      if (path.isSuspect()) {
+        search(node);
+      }
+    } finally {
+      probe.shutdownNow();
+    }
+  }
+
   private void search(long node) throws InterruptedException {
     long began = SystemClock.INSTANCE.monotonicNanos();
     NodePath relayed = firstToAnswer(relayedPaths(node), stretched(PROBE_TIMEOUT));
@@ -160,8 +177,13 @@ final class NodeRoute implements AutoCloseable {
           Math.max(
               stretched(NodePath.ANSWER_TIMEOUT), SystemClock.INSTANCE.monotonicNanos() - began);
       NodePath direct = firstToAnswer(List.of(NodePath.direct(loops, this::onSuspect)), nanos);
-      if (path.isSuspect()) {
+      if (!path.isSuspect()) {
+        return;
+      }
+      if (direct == null || path.isRelayed()) {
         switchTo(direct == null ? relayed : direct);
+      } else {
+        path.trust();
       }
     } finally {
       if (!relayed.equals(path)) {
@@ -243,7 +265,11 @@ final class NodeRoute implements AutoCloseable {
     channels.stream()
         .filter(channel -> channel.getState(false) != ConnectivityState.READY)
         .forEach(ManagedChannel::enterIdle);
-    old.drain();
+    if (old.isSuspect() && next.answered().isDone()) {
+      old.abort();
+    } else {
+      old.drain();
+    }
   }
 
   @Override

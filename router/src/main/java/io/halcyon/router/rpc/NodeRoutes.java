@@ -30,6 +30,14 @@ final class NodeRoutes implements Routes, AutoCloseable {
     return byAddress.computeIfAbsent(address, _ -> new NodeRoute(address, view, loops)).open(build);
   }
 
+  @Override
+  public void onUnansweredPing(String address) {
+    NodeRoute route = byAddress.get(address);
+    if (route != null) {
+      route.suspect();
+    }
+  }
+
   /// Returns the links that are relayed now, without the router's address.
   List<RelayedLink> relayedLinks() {
     return byAddress.values().stream().flatMap(route -> route.relayedLink().stream()).toList();

@@ -160,7 +160,11 @@ final class TunnelSocket extends AbstractChannel {
       if (!ensureOpen(promise)) {
         return;
       }
-      remote = address;
+      // Not equal to the address of a direct connection, whose failures say nothing about this one.
+      remote =
+          address instanceof InetSocketAddress target
+              ? InetSocketAddress.createUnresolved(target.getHostString(), target.getPort())
+              : address;
       connecting = promise;
       call.start(new Listener(), new Metadata());
       call.sendMessage(TunnelMessage.newBuilder().setNode(node).build());
