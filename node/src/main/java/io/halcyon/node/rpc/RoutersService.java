@@ -27,8 +27,8 @@ final class RoutersService extends RoutersGrpc.RoutersImplBase {
   /// Shorter than a router's timeout for the node, so that it learns which peer did not respond.
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
-  /// How long a router whose stream has broken is reported as silent. It is on its way to another
-  /// node, and no node would report it meanwhile.
+  /// How long a router whose stream has broken is reported as silent. It is moving to another node,
+  /// and no node would report it meanwhile.
   private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(3);
 
   private final OpenStreams streams;
