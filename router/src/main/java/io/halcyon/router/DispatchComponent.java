@@ -44,7 +44,7 @@ record DispatchComponent(
     GuardedClock clock = context.clock();
     RouterMetrics metrics = context.metrics();
     EventLoops loops = context.loops();
-    Admission admission = new Admission(config.admission());
+    Admission admission = new Admission(config.admission(), context.gate());
     HlcExchange hlc = HlcExchange.of(new HlcClock(clock, ClockConfig.DEFAULT, HlcBound.NONE));
     NodeLinks links = context.environment().links(hlc).orElseGet(() -> connect(context, hlc));
     MessageMemoryPool pool = MessageMemoryPool.ofHeap(clock, loops.next());
@@ -56,7 +56,13 @@ record DispatchComponent(
     TxnShardClient shards =
         new TxnShardClient(dispatcher, txnTimers, config.transactions().callTimeout());
     Transactions transactions =
-        new Transactions(shards, txnTimers, clock, config.transactions(), metrics.transactions());
+        new Transactions(
+            shards,
+            txnTimers,
+            clock,
+            config.transactions(),
+            metrics.transactions(),
+            context.gate());
     TransactionSessions txnSessions =
         new TransactionSessions(transactions, shards, dispatcher, admission, context.tracing());
     dispatcher.setBlockerResolver(new IntentResolver(shards));

@@ -3,6 +3,7 @@ package io.halcyon.router;
 import io.halcyon.core.hlc.ClockProblem;
 import io.halcyon.core.hlc.GuardedClock;
 import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.router.dispatch.AdmissionGate;
 import io.halcyon.router.rpc.ClusterLink;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.rpc.clock.ClockWatch;
@@ -20,6 +21,10 @@ import org.slf4j.event.Level;
 /// a healthy clock. The clock watch polls every node once a second, so it also shows whether any
 /// node responds.
 ///
+/// A router that no node answers refuses work. One that reaches any node does not, because it may
+/// still serve some shards or stale reads, and an election soon ends. The gRPC health service
+/// reports the silence earlier, so that clients with another router move there.
+///
 /// Thread-safe.
 final class Readiness implements ClockWatch.Host, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Readiness.class);
@@ -27,16 +32,25 @@ final class Readiness implements ClockWatch.Host, AutoCloseable {
   /// Long enough for two consecutive clock polls to time out.
   private static final Duration UNRESPONSIVE_MAX = Duration.ofSeconds(4);
 
+  /// Long enough for one clock poll to time out.
+  private static final Duration SUSPECT_AFTER = Duration.ofMillis(2_500);
+
   private final ClusterView view;
+  private final AdmissionGate gate;
   private final List<String> contacts;
   private final GuardedClock clock;
   private volatile @Nullable ClockWatch watch;
-  private volatile boolean disconnected;
+  private volatile boolean suspect;
+
+  /// When a node last sent a new cluster state, which may be before the next poll finds it.
+  private volatile long stateNanos;
 
   // Guarded by this.
   private Consumer<Boolean> health = _ -> {};
 
-  Readiness(ClusterView view, List<String> contacts, GuardedClock clock) {
+  Readiness(ClusterView view, AdmissionGate gate, List<String> contacts, GuardedClock clock) {
+    this.gate = gate;
+    this.stateNanos = clock.monotonicNanos();
     this.view = view;
     this.contacts = List.copyOf(contacts);
     this.clock = clock;
@@ -45,7 +59,10 @@ final class Readiness implements ClockWatch.Host, AutoCloseable {
   void start(ClusterLink cluster) {
     ClockWatch begun = cluster.clockWatch(clock, this);
     watch = begun;
-    view.onChange(_ -> publish());
+    view.onChange(_ -> {
+      stateNanos = clock.monotonicNanos();
+      checked();
+    });
     begun.start();
   }
 
@@ -56,14 +73,14 @@ final class Readiness implements ClockWatch.Host, AutoCloseable {
   }
 
   private synchronized void publish() {
-    health.accept(problem().isEmpty());
+    health.accept(!suspect && problem().isEmpty());
   }
 
   /// Returns why the router is not ready.
   Optional<String> problem() {
     return view.problem()
         .or(() ->
-            disconnected
+            gate.isCutOff()
                 ? Optional.of("no node has answered for " + UNRESPONSIVE_MAX.toSeconds() + " s")
                 : Optional.empty())
         .or(() -> clock.problem().filter(ClockProblem::unready).map(ClockProblem::toString));
@@ -95,12 +112,14 @@ final class Readiness implements ClockWatch.Host, AutoCloseable {
   }
 
   @Override
-  public void checked() {
-    boolean silent =
-        Objects.requireNonNull(watch).silence().toNanos()
-            >= clock.stretch(UNRESPONSIVE_MAX.toNanos());
-    if (silent != disconnected) {
-      disconnected = silent;
+  public synchronized void checked() {
+    long silenceNanos =
+        Math.min(
+            Objects.requireNonNull(watch).silence().toNanos(), clock.monotonicNanos() - stateNanos);
+    suspect = silenceNanos >= clock.stretch(SUSPECT_AFTER.toNanos());
+    boolean silent = silenceNanos >= clock.stretch(UNRESPONSIVE_MAX.toNanos());
+    if (silent != gate.isCutOff()) {
+      gate.setCutOff(silent);
       log.atLevel(silent ? Level.WARN : Level.INFO)
           .log(silent ? "no node answers: not ready" : "a node answers again");
     }

@@ -11,11 +11,11 @@ import io.halcyon.router.console.ClusterReports;
 import io.halcyon.router.console.Console;
 import io.halcyon.router.console.ConsoleAccess;
 import io.halcyon.router.console.SqlReports;
+import io.halcyon.router.dispatch.AdmissionGate;
 import io.halcyon.router.erasure.Erasure;
 import io.halcyon.router.history.HistoryGauges;
 import io.halcyon.router.history.ProtectedTimestampUpdater;
 import io.halcyon.router.history.ProtectedTimestamps;
-import io.halcyon.router.kv.Admission;
 import io.halcyon.router.lease.LeaseErasure;
 import io.halcyon.router.lease.LeaseExpiry;
 import io.halcyon.router.lease.Locks;
@@ -61,6 +61,7 @@ public final class Router implements AutoCloseable {
   private final RouterConfig config;
   private final RouterIdentity identity;
   private final ClusterView view = new ClusterView();
+  private final AdmissionGate gate = new AdmissionGate();
   private final GuardedClock clock;
   private final Readiness readiness;
   private final Deque<Runnable> closers = new ArrayDeque<>();
@@ -76,7 +77,7 @@ public final class Router implements AutoCloseable {
     this.config = config;
     this.identity = new RouterIdentity(config.listen().shownHost());
     this.clock = new GuardedClock(machine, ClockConfig.DEFAULT, GuardedClock.STEP_DELAY);
-    this.readiness = new Readiness(view, config.contacts(), clock);
+    this.readiness = new Readiness(view, gate, config.contacts(), clock);
   }
 
   /// Starts a router with the machine's clock.
@@ -123,7 +124,7 @@ public final class Router implements AutoCloseable {
 
   /// Starts the components, each of which uses only earlier ones. They close in reverse order.
   private void open(RouterEnvironment environment) throws IOException {
-    var context = RouterContext.start(config, identity, clock, view, environment, closers);
+    var context = RouterContext.start(config, identity, clock, view, gate, environment, closers);
     var dispatch = DispatchComponent.start(context);
     var cluster = ClusterComponent.start(context, dispatch, readiness);
     var sql = EngineComponent.start(context, dispatch, cluster);
@@ -138,7 +139,7 @@ public final class Router implements AutoCloseable {
         new KvTransactions(dispatch.transactions(), dispatch.shards(), dispatch.admission());
     var services = grpcServices(context, dispatch, cluster, sql, monitoring, sessions, blocking);
     if (environment.servesGrpc()) {
-      serveGrpc(context.loops(), dispatch.admission(), services);
+      serveGrpc(context.loops(), services);
     }
     cluster.link().servePeerRequests(identity.name(), monitoring.localHandler());
     LeaseExpiry expiry = new LeaseExpiry(dispatch.dispatcher(), blocking, clock);
@@ -239,8 +240,7 @@ public final class Router implements AutoCloseable {
         new HistoryGauges(() -> view.current().state().getHistory(), clock));
   }
 
-  private void serveGrpc(EventLoops loops, Admission admission, RouterServer.Services services)
-      throws IOException {
+  private void serveGrpc(EventLoops loops, RouterServer.Services services) throws IOException {
     InetSocketAddress address =
         new InetSocketAddress(config.listen().host(), config.listen().grpcPort());
     RpcServerConfig defaults = RpcServerConfig.at(address);
@@ -256,7 +256,6 @@ public final class Router implements AutoCloseable {
             loops,
             services);
     closers.push(server::close);
-    closers.push(admission::close);
     closers.push(services.txnSessions()::drain);
     closers.push(services.watches()::close);
     closers.push(services.feeds()::close);

@@ -4,6 +4,7 @@ import io.halcyon.core.hlc.GuardedClock;
 import io.halcyon.core.load.BackgroundTimer;
 import io.halcyon.router.activity.CarrierScheduler;
 import io.halcyon.router.audit.AuditTrail;
+import io.halcyon.router.dispatch.AdmissionGate;
 import io.halcyon.router.metrics.RouterMetrics;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.rpc.AddressBook;
@@ -26,6 +27,7 @@ record RouterContext(
     RouterIdentity identity,
     GuardedClock clock,
     ClusterView view,
+    AdmissionGate gate,
     @Nullable Tls tls,
     RouterEnvironment environment,
     EventLoops loops,
@@ -39,6 +41,7 @@ record RouterContext(
       RouterIdentity identity,
       GuardedClock clock,
       ClusterView view,
+      AdmissionGate gate,
       RouterEnvironment environment,
       Deque<Runnable> closers)
       throws IOException {
@@ -64,7 +67,7 @@ record RouterContext(
     closers.push(CarrierScheduler.watch(loops.next())::close);
     closers.push(observe(audit, loops, metrics)::close);
     return new RouterContext(
-        config, identity, clock, view, tls, environment, loops, metrics, tracing, audit, closers);
+        config, identity, clock, view, gate, tls, environment, loops, metrics, tracing, audit, closers);
   }
 
   /// Registers the audit trail's metrics, and starts writing its counts.

@@ -43,7 +43,8 @@ record SessionComponent(SqlServices services, SqlSessions grpcSessions, Feeds fe
             monitoring.open(),
             new ClusterSessions(monitoring.localHandler(), cluster.peers(), sql.slots()),
             PreparedMemory.ofHeap(accounts),
-            cluster.failures());
+            cluster.failures(),
+            context.gate());
     metrics.gauge(
         "halcyon.router.sql.prepared.bytes",
         "Bytes of prepared statements, portals, large settings and savepoints, estimated",

@@ -10,6 +10,7 @@ import io.halcyon.core.load.BackgroundTimer;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.tenant.Tenant;
 import io.halcyon.router.audit.AuditTrail;
+import io.halcyon.router.dispatch.AdmissionGate;
 import io.halcyon.rpc.tls.Login;
 import io.halcyon.rpc.tls.PeerRole;
 import io.halcyon.sql.auth.login.PasswordHashes;
@@ -406,10 +407,11 @@ public final class Access {
 
   /// Returns the audit and quota hook of a caller's session. Accesses to objects outside the
   /// default database are counted with the database name as a prefix.
-  public AuditAndQuotaHook sessionHook(Caller caller, int processId, DatabaseDescriptor database) {
+  public AuditAndQuotaHook sessionHook(
+      Caller caller, int processId, DatabaseDescriptor database, AdmissionGate gate) {
     String place = database.id() == DatabaseDescriptor.FIRST_ID ? "" : database.name() + ".";
     return new SessionHook(
-        this, caller, caller.actor(Integer.toString(processId), database.name()), place);
+        this, caller, caller.actor(Integer.toString(processId), database.name()), place, gate);
   }
 
   Tenant keyValueTenant(Caller caller) {

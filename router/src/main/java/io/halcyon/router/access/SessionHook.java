@@ -3,16 +3,18 @@ package io.halcyon.router.access;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.router.audit.Actor;
+import io.halcyon.router.dispatch.AdmissionGate;
 import io.halcyon.sql.audit.AuditAttempt;
 import io.halcyon.sql.audit.AuditEvent;
 import io.halcyon.sql.audit.AuditOutcome;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.error.SqlError;
 
-/// Connects a client's SQL session to the audit trail and to its role's rate limit.
+/// Connects a client's SQL session to the audit trail, its role's rate limit and the router's
+/// admission gate.
 ///
 /// @param place the prefix of the objects whose accesses are counted
-record SessionHook(Access access, Caller caller, Actor actor, String place)
+record SessionHook(Access access, Caller caller, Actor actor, String place, AdmissionGate gate)
     implements AuditAndQuotaHook {
   @Override
   public AuditAttempt attempt(AuditEvent event) {
@@ -38,6 +40,11 @@ record SessionHook(Access access, Caller caller, Actor actor, String place)
 
   @Override
   public void beforeStatement() {
+    Failure cutOff = gate.checkInProgress();
+    if (cutOff != null) {
+      throw new SqlError(SqlState.CANNOT_CONNECT_NOW, cutOff.message())
+          .withHint("Retry on another router.");
+    }
     Failure early = access.isOpen() ? null : access.checkRateLimit(caller);
     if (early != null) {
       throw new SqlError(SqlState.CONFIGURATION_LIMIT_EXCEEDED, early.message());

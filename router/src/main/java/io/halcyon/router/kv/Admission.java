@@ -4,6 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.core.tenant.FairShare;
 import io.halcyon.core.tenant.Tenant;
+import io.halcyon.router.dispatch.AdmissionGate;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,7 +31,7 @@ public final class Admission {
   private final MemoryPool memory;
   // One entry for each role that has sent a request.
   private final Map<Tenant, Held> tenants = new ConcurrentHashMap<>();
-  private volatile boolean closed;
+  private final AdmissionGate gate;
 
   /// What one tenant has in flight.
   private record Held(AtomicLong operations, AtomicLong bytes) {
@@ -40,7 +41,8 @@ public final class Admission {
     }
   }
 
-  public Admission(AdmissionConfig config) {
+  public Admission(AdmissionConfig config, AdmissionGate gate) {
+    this.gate = gate;
     this.config = config;
     this.memory = new MemoryPool(config.bytesMax());
   }
@@ -107,8 +109,9 @@ public final class Admission {
   }
 
   private @Nullable Failure admitNew(int size, double fraction) {
-    if (closed) {
-      return new Failure.Unavailable("the router is shutting down");
+    Failure closed = gate.checkNew();
+    if (closed != null) {
+      return closed;
     }
     Failure refused = checkBelow(fraction, size);
     return refused == null ? admitInProgress(size) : refused;
@@ -159,11 +162,6 @@ public final class Admission {
       held.add(-1, -size);
     }
     release(size);
-  }
-
-  /// Admits nothing new from now on.
-  public void close() {
-    closed = true;
   }
 
   /// Returns how many operations are in flight.

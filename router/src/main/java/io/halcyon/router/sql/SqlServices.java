@@ -1,5 +1,7 @@
 package io.halcyon.router.sql;
 
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
@@ -7,6 +9,7 @@ import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.OpenSessions;
 import io.halcyon.router.audit.Outcomes;
 import io.halcyon.router.audit.Protocol;
+import io.halcyon.router.dispatch.AdmissionGate;
 import io.halcyon.router.peers.ClusterSessions;
 import io.halcyon.sql.audit.AuditClass;
 import io.halcyon.sql.audit.AuditEvent;
@@ -47,7 +50,8 @@ public record SqlServices(
     OpenSessions open,
     ClusterSessions clusterSessions,
     PreparedMemory prepared,
-    SerializationFailures failures) {
+    SerializationFailures failures,
+    AdmissionGate gate) {
   private static final String DEFAULT_USER = "halcyon";
 
   /// Returns a gRPC caller, with the user name that it claims unless it has logged in.
@@ -75,6 +79,11 @@ public record SqlServices(
   }
 
   SessionStartup admit(Caller caller, String database) {
+    Failure closed = gate.checkNew();
+    if (closed != null) {
+      throw new SqlError(SqlState.CANNOT_CONNECT_NOW, closed.message())
+          .withHint("Connect to another router.");
+    }
     try {
       SessionStartup startup = engine.admit(database, caller.name(), caller.authenticated());
       // A schedule that a trusted name has created belongs to the first role.
@@ -128,7 +137,8 @@ public record SqlServices(
     settings.sources(startup.sources(requestedSettings));
     settings.locale(found.collation());
     settings.follow(system);
-    AuditAndQuotaHook auditHook = access.sessionHook(located(caller, connection), processId, found);
+    AuditAndQuotaHook auditHook =
+        access.sessionHook(located(caller, connection), processId, found, gate);
     Identity identity =
         new Identity(
             caller.name(),

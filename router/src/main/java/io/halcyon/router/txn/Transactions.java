@@ -12,6 +12,7 @@ import io.halcyon.core.tenant.Tenant;
 import io.halcyon.core.tenant.TenantAccount;
 import io.halcyon.core.tenant.TenantAccounts;
 import io.halcyon.router.activity.RecentEvents;
+import io.halcyon.router.dispatch.AdmissionGate;
 import io.halcyon.router.dispatch.LoopTimer;
 import io.halcyon.router.history.ProtectedTimestamps;
 import io.halcyon.router.transact.TransactionsConfig;
@@ -57,6 +58,7 @@ public final class Transactions {
   private static final int TICK_SLOWDOWN_MAX = 3;
 
   private final TxnShardClient shards;
+  private final AdmissionGate gate;
   private final ScheduledExecutorService timers;
   private final PhysicalClock clock;
   private final TransactionsConfig config;
@@ -72,7 +74,6 @@ public final class Transactions {
   private final AtomicBoolean ticking = new AtomicBoolean();
   private final Object empty = new Object();
   private volatile TransactionPools pools;
-  private volatile boolean draining;
   private volatile @Nullable LargeTransactions large;
 
   /// @param timers the event loop
@@ -81,7 +82,9 @@ public final class Transactions {
       ScheduledExecutorService timers,
       PhysicalClock clock,
       TransactionsConfig config,
-      TransactionEvents events) {
+      TransactionEvents events,
+      AdmissionGate gate) {
+    this.gate = gate;
     this.shards = shards;
     this.timers = timers;
     this.clock = clock;
@@ -137,9 +140,7 @@ public final class Transactions {
 
   /// @throws HalcyonException if no transaction may begin now
   public void admit() {
-    if (draining) {
-      throw new HalcyonException(TxnFailures.shuttingDown());
-    }
+    gate.admitNew();
     int count = count();
     if (count >= FairShare.unreserved(config.openMax())) {
       Failure refused = shares().checkOpen(count);
@@ -157,7 +158,7 @@ public final class Transactions {
 
   public void unregister(UncoordinatedQuery query) {
     queries.remove(query);
-    if (draining) {
+    if (gate.isDraining()) {
       signalIfEmpty();
     }
   }
@@ -378,13 +379,8 @@ public final class Transactions {
     return TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos());
   }
 
-  /// Rejects new transactions from now on.
-  public void drain() {
-    draining = true;
-  }
-
-  public boolean draining() {
-    return draining;
+  public AdmissionGate gate() {
+    return gate;
   }
 
   /// Waits until no transaction is open. Blocks; must not be called from an event loop.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.router.dispatch.AdmissionGate;
 import io.halcyon.rpc.tls.Login;
 import io.halcyon.sql.auth.privilege.KeyAccess;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
@@ -77,7 +78,8 @@ class KeyGuardTest {
                 "too many requests for role \"alice\": its limit is 2 a second",
                 Duration.ofMillis(501)));
     assertThatThrownBy(
-            roles.access.sessionHook(Roles.ALICE, 1, DatabaseDescriptor.FIRST)::beforeStatement)
+            roles.access.sessionHook(Roles.ALICE, 1, DatabaseDescriptor.FIRST, new AdmissionGate())
+                ::beforeStatement)
         .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("53400"));
     roles.clock.advanceMillis(500);
     assertThat(guard.checkRateLimit()).isNull();

@@ -43,7 +43,8 @@ class StaleSnapshotTest {
                   harness.loop,
                   SystemClock.INSTANCE,
                   TransactionsConfig.DEFAULT,
-                  new TxnHarness.Counting()),
+                  new TxnHarness.Counting(),
+                  new AdmissionGate()),
               shards,
               new BulkAccess(harness.dispatcher, SystemClock.INSTANCE, 0),
               new Watches(

@@ -9,6 +9,7 @@ import io.halcyon.core.wire.OpRequest;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.router.access.KeyGuard;
+import io.halcyon.router.dispatch.AdmissionGate;
 import io.halcyon.router.dispatch.DispatchEvents;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.RetryConfig;
@@ -65,7 +66,8 @@ public final class Harness implements AutoCloseable {
     view.refreshWith(() -> view.accept(cluster.state()));
     dispatcher =
         new Dispatcher(view, links, pool, loop, SystemClock.INSTANCE, RETRY, DispatchEvents.NONE);
-    admission = new Admission(admissionConfig);
+    AdmissionGate gate = new AdmissionGate();
+    admission = new Admission(admissionConfig, gate);
     TxnShardClient shardClient =
         new TxnShardClient(dispatcher, loop, TransactionsConfig.DEFAULT.callTimeout());
     Transactions transactions =
@@ -74,7 +76,8 @@ public final class Harness implements AutoCloseable {
             loop,
             SystemClock.INSTANCE,
             TransactionsConfig.DEFAULT,
-            TransactionEvents.NONE);
+            TransactionEvents.NONE,
+            gate);
     protectedTimestamps = transactions.protectedTimestamps();
     kvHandler =
         new KvRequestHandler(

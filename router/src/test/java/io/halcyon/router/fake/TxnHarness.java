@@ -8,6 +8,7 @@ import io.halcyon.core.testing.VirtualLoop;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.router.access.KeyGuard;
+import io.halcyon.router.dispatch.AdmissionGate;
 import io.halcyon.router.dispatch.DispatchEvents;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.LoopTimer;
@@ -97,9 +98,10 @@ public final class TxnHarness {
               loop,
               Harness.RETRY,
               DispatchEvents.NONE);
-      admission = new Admission(admissionConfig);
+      AdmissionGate gate = new AdmissionGate();
+      admission = new Admission(admissionConfig, gate);
       TxnShardClient client = new TxnShardClient(dispatcher, loop, config.callTimeout());
-      transactions = new Transactions(client, loop, loop, config, events);
+      transactions = new Transactions(client, loop, loop, config, events, gate);
       sessions = new TransactionSessions(transactions, client, dispatcher, admission, Tracing.OFF);
       kvTransactions = new KvTransactions(transactions, client, admission);
       programExecutor = new ProgramExecutor(transactions, client, dispatcher, admission, loop);

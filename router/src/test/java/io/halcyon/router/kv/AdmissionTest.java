@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.tenant.Tenant;
+import io.halcyon.router.dispatch.AdmissionGate;
 import java.time.Duration;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -13,7 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class AdmissionTest {
   private final Admission admission =
-      new Admission(new AdmissionConfig(16, 1 << 20, Duration.ZERO, 256L << 20));
+      new Admission(
+          new AdmissionConfig(16, 1 << 20, Duration.ZERO, 256L << 20), new AdmissionGate());
 
   private long inFlightWhenRefused(Supplier<@Nullable Failure> admit) {
     Failure refused = admit.get();
@@ -35,7 +37,8 @@ class AdmissionTest {
   @ParameterizedTest
   @CsvSource({"1, 900, 969", "1048576, 90, 97"})
   void aModestRoleIsAdmittedWhileAnotherIsShed(int bytes, int fresh, int underWay) {
-    Admission shared = new Admission(new AdmissionConfig(1_000, 100 << 20, Duration.ZERO, 0));
+    Admission shared =
+        new Admission(new AdmissionConfig(1_000, 100 << 20, Duration.ZERO, 0), new AdmissionGate());
     Tenant noisy = new Tenant(0, 1);
     Tenant modest = new Tenant(0, 2);
 

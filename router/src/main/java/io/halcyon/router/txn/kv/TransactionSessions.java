@@ -88,6 +88,10 @@ public final class TransactionSessions {
   /// @param checkWriteBacklog whether to reject it while the shards are behind with writes
   /// @return null on success, otherwise the failure
   @Nullable Failure admit(Tenant tenant, int bytes, boolean checkWriteBacklog) {
+    Failure cutOff = transactions.gate().checkInProgress();
+    if (cutOff != null) {
+      return cutOff;
+    }
     Failure backlog = checkWriteBacklog ? dispatcher.checkWriteBacklog(bytes) : null;
     return backlog == null ? admission.admitInProgress(tenant, bytes) : backlog;
   }
@@ -109,14 +113,14 @@ public final class TransactionSessions {
     return new KvSessionTransaction(driver, dispatcher.pool(), role);
   }
 
-  /// Makes the router reject new transactions of every API, and ends each session with its current
+  /// Makes the router reject new work of every API, and ends each session with its current
   /// transaction.
   public void drain() {
-    transactions.drain();
+    transactions.gate().drain();
     open.keySet().forEach(TransactionSession::drain);
   }
 
   boolean draining() {
-    return transactions.draining();
+    return transactions.gate().isDraining();
   }
 }

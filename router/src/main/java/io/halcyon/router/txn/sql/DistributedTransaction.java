@@ -6,6 +6,7 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.bulk.BulkAccess;
+import io.halcyon.router.dispatch.AdmissionGate;
 import io.halcyon.router.transact.TransactionsConfig;
 import io.halcyon.router.txn.BlockingTxnClient;
 import io.halcyon.router.txn.TransactionDriver;
@@ -51,6 +52,7 @@ import org.jspecify.annotations.Nullable;
 /// thread may call {@link #cancel}.
 final class DistributedTransaction implements StorageTransaction {
 
+  private final AdmissionGate gate;
   private final BulkAccess bulk;
   private final LongSupplier hlc;
   private final TransactionDriver driver;
@@ -92,6 +94,7 @@ final class DistributedTransaction implements StorageTransaction {
         bulk,
         hlc,
         transactions.config(),
+        transactions.gate(),
         transactions.spillBytes(),
         reservations);
     this.request = request;
@@ -109,8 +112,10 @@ final class DistributedTransaction implements StorageTransaction {
       BulkAccess bulk,
       LongSupplier hlc,
       TransactionsConfig config,
+      AdmissionGate gate,
       long spillBytes,
       Supplier<@Nullable MessageReservation> reservations) {
+    this.gate = gate;
     this.reservations = reservations;
     this.bulk = bulk;
     this.hlc = hlc;
@@ -401,6 +406,10 @@ final class DistributedTransaction implements StorageTransaction {
   @Override
   public long commit(long notAfter) {
     boolean writes = coordinator.writes() > 0;
+    if (writes) {
+      // A commit that no node can receive would end with an unknown outcome.
+      gate.admitInProgress();
+    }
     Value answer = request == null ? Value.EMPTY : request.answerOfCommit();
     TxnResult result =
         txnClient.execute(
@@ -440,7 +449,8 @@ final class DistributedTransaction implements StorageTransaction {
     }
     handedOver = true;
     var next =
-        new DistributedTransaction(driver, txnClient, bulk, hlc, config, spillBytes, reservations);
+        new DistributedTransaction(
+            driver, txnClient, bulk, hlc, config, gate, spillBytes, reservations);
     next.request = request;
     return next;
   }

@@ -107,6 +107,7 @@ public final class IdempotentRequest implements AutoCloseable {
   }
 
   private Response status() {
+    transactions.gate().admitInProgress();
     BlockingTxnClient.awaitRing(shards);
     CompletableFuture<Response> status = new CompletableFuture<>();
     shards.sendToAnchor(

@@ -421,7 +421,6 @@ class SessionLimitsTest {
     VirtualSession idle = router.session();
 
     router.sessions.drain();
-    router.admission.close();
 
     assertThat(idle.ended()).isInstanceOf(Failure.Unavailable.class);
     assertThat(working.say(put(b, "2")).hasDone()).isTrue();
@@ -434,6 +433,28 @@ class SessionLimitsTest {
     harness.settle(router);
     assertThat(harness.value(b)).isEqualTo("2");
     assertThat(router.transactions.awaitEnd(Duration.ofSeconds(1))).isTrue();
+  }
+
+  @Test
+  void aRouterThatIsCutOffRefusesAllButARollback() {
+    VirtualSession working = router.session();
+    working.begin();
+    working.say(put(a, "1"));
+
+    router.transactions.gate().setCutOff(true);
+
+    assertThat(router.admission.admit(1)).isInstanceOf(Failure.Unavailable.class);
+    assertThat(failure(working.say(get(b)))).isInstanceOf(Failure.Unavailable.class);
+    assertThat(failure(working.say(commit()))).isInstanceOf(Failure.Unavailable.class);
+    assertThat(working.say(rollback()).hasRolledBack()).isTrue();
+
+    router.transactions.gate().setCutOff(false);
+
+    working.begin();
+    working.say(put(b, "2"));
+    assertThat(working.say(commit()).hasCommitted()).isTrue();
+    harness.settle(router);
+    assertThat(harness.value(a)).isEqualTo("-");
   }
 
   @Test

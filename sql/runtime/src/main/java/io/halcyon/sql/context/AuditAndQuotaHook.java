@@ -50,6 +50,7 @@ public interface AuditAndQuotaHook {
 
   /// Called before a statement runs.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 53400 if the user's quota is exhausted
+  /// @throws io.halcyon.sql.error.SqlError 53400 if the user's quota is exhausted; 57P03 if the
+  ///   router is cut off
   void beforeStatement();
 }
