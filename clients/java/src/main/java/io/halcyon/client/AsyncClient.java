@@ -11,6 +11,7 @@ import io.halcyon.rpc.Threads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
@@ -193,29 +194,35 @@ public final class AsyncClient {
         () -> submitUnary(KeyWrites.execute(program, options, session.nextRequestId())));
   }
 
-  /// Begins an explicit transaction. The client does not retry it.
+  /// Begins an explicit transaction, on another router if one fails. The client does not retry the
+  /// transaction itself.
   public CompletableFuture<AsyncTransaction> begin(TransactionOptions options) {
-    return begin(
-        options,
-        session.nextRequestId(),
-        Optional.ofNullable(options.anchor()),
-        session.anyRouter(),
-        timeout);
+    return new FailoverRun<>(
+            session,
+            timeout,
+            (router, left) -> begin(options, router, left),
+            AsyncTransaction::abandon)
+        .start();
   }
 
-  CompletableFuture<AsyncTransaction> begin(
-      TransactionOptions options,
-      RequestId request,
-      Optional<byte[]> anchor,
-      int router,
-      Duration timeout) {
+  private CompletableFuture<AsyncTransaction> begin(
+      TransactionOptions options, int router, Duration within) {
     if (session.isClosed()) {
-      return CompletableFuture.failedFuture(
-          new HalcyonException(new Failure.Unavailable("the client is closed")));
+      return CompletableFuture.failedFuture(new HalcyonException(Session.CLOSED));
     }
-    Begun begun = beginAhead(options, request, anchor, router, timeout);
+    Optional<byte[]> anchor = Optional.ofNullable(options.anchor());
+    Begun begun = beginAhead(options, session.nextRequestId(), anchor, router, timeout, false);
     AsyncTransaction transaction = begun.transaction();
     CompletableFuture<AsyncTransaction> answer = begun.answer().thenApply(ignored -> transaction);
+    if (session.health().count() > 1) {
+      session.within(
+          within,
+          answer,
+          () ->
+              answer.completeExceptionally(
+                  new HalcyonException(
+                      new Failure.DeadlineExceeded("the router did not begin the transaction"))));
+    }
     // Also covers cancellation: the caller never gets the transaction, so it cannot close it.
     var ignored =
         answer.whenComplete((result, failed) -> {
@@ -231,19 +238,23 @@ public final class AsyncClient {
   record Begun(AsyncTransaction transaction, CompletableFuture<Void> answer) {}
 
   /// Begins a transaction without waiting for the response.
+  ///
+  /// @param retried whether the caller repeats the transaction if its router is lost
   Begun beginAhead(
       TransactionOptions options,
       RequestId request,
       Optional<byte[]> anchor,
       int router,
-      Duration timeout) {
+      Duration timeout,
+      boolean retried) {
     AsyncTransaction transaction =
         new AsyncTransaction(
             session,
             session.transactions().open(router),
             request,
             new AnchorTracker(anchor.orElse(null)),
-            timeout);
+            timeout,
+            retried ? OptionalInt.of(router) : OptionalInt.empty());
     return new Begun(transaction, transaction.begin(options, anchor));
   }
 
@@ -269,7 +280,12 @@ public final class AsyncClient {
   /// @return empty if no attempt has committed yet; an attempt in flight may still commit
   public CompletableFuture<Optional<CommitOutcome.Committed>> transactionStatus(
       RequestId request, byte[] anchor) {
-    return status(request, anchor, session.anyRouter(), timeout);
+    return new FailoverRun<>(
+            session,
+            timeout,
+            (router, left) -> status(request, anchor, router, left),
+            ignored -> {})
+        .start();
   }
 
   CompletableFuture<Optional<CommitOutcome.Committed>> status(

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -49,6 +50,9 @@ public final class AsyncTransaction {
   private final AnchorTracker anchor;
   private final Duration timeout;
 
+  /// The transaction's router, if the caller repeats the transaction when that router is lost.
+  private final OptionalInt replaceableRouter;
+
   /// Why the first write was not sent. The router never sees such a write, so it cannot refuse the
   /// commit.
   private final AtomicReference<@Nullable Failure> unsentWrite = new AtomicReference<>();
@@ -58,7 +62,9 @@ public final class AsyncTransaction {
       TransactionStream stream,
       RequestId request,
       AnchorTracker anchor,
-      Duration timeout) {
+      Duration timeout,
+      OptionalInt replaceableRouter) {
+    this.replaceableRouter = replaceableRouter;
     this.session = session;
     this.traceparent = session.traceparent();
     this.stream = stream;
@@ -395,13 +401,31 @@ public final class AsyncTransaction {
   /// @throws HalcyonException if nothing was sent
   private CompletableFuture<TxnResponse> answered(TxnRequest.Builder message) {
     CompletableFuture<TxnResponse> answer = stream.send(message);
+    Duration overdue = session.health().overdueAfter();
+    if (replaceableRouter.isEmpty() || timeout.compareTo(overdue) <= 0) {
+      cancelAfter(timeout, answer);
+      return answer;
+    }
     session.within(
-        timeout,
+        overdue,
+        answer,
+        () -> {
+          cancelAfter(timeout.minus(overdue), answer);
+          session
+              .health()
+              .abandonIfLost(
+                  replaceableRouter.getAsInt(), answer, () -> stream.cancel(RouterHealth.LOST));
+        });
+    return answer;
+  }
+
+  private void cancelAfter(Duration wait, CompletableFuture<?> answer) {
+    session.within(
+        wait,
         answer,
         () ->
             stream.cancel(
                 new Failure.DeadlineExceeded(
                     "a statement was not answered within " + timeout.toMillis() + " ms")));
-    return answer;
   }
 }

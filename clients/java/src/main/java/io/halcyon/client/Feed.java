@@ -45,6 +45,7 @@ public final class Feed implements AutoCloseable {
     this.stream =
         new ReconnectingStream<>(
             session,
+            spec.progress(),
             silence,
             (streams, router) -> streams.open(router, request()),
             response -> response.hasPart() || !response.getPosition().equals(position));

@@ -86,8 +86,10 @@ final class HedgedCall<Q, R> {
   private void attempt(long now) {
     if (moveOn) {
       session.unary().reconnect(router, sentNanos);
-      router = (router + 1) % session.watches().routers();
+      session.health().suspect(router);
+      router = session.health().next(router);
     }
+    router = session.health().choose(router);
     long left = deadlineNanos - now;
     long usual = Math.min(left, session.attemptTimeout().nanos(now));
     long alone =

@@ -32,7 +32,11 @@ public final class Observation implements AutoCloseable {
     // A heartbeat has no timestamp. A router that has lost the lock's shard ends the stream itself.
     this.stream =
         new ReconnectingStream<>(
-            session, SILENCE, (streams, router) -> streams.open(router, request), message -> true);
+            session,
+            SILENCE.dividedBy(4),
+            SILENCE,
+            (streams, router) -> streams.open(router, request),
+            message -> true);
   }
 
   static Observation open(Session session, String name, Duration timeout) {

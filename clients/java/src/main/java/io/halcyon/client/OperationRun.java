@@ -139,7 +139,7 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
     boolean elsewhere =
         failedLink != null
             && RetryRules.blamesRouter(failure)
-            && session.routers().moveOn(failedLink);
+            && session.routers().failOver(failedLink, failure);
     boolean shed = failure instanceof Failure.Overloaded;
     if (shed) {
       session.window().congested(generation);

@@ -37,6 +37,7 @@ public final class RangeWatch implements AutoCloseable {
     this.stream =
         new ReconnectingStream<>(
             session,
+            SILENCE.dividedBy(4),
             SILENCE,
             (streams, router) ->
                 streams.open(

@@ -7,6 +7,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.rpc.Bugs;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -36,6 +37,7 @@ final class ReconnectingStream<A> implements AutoCloseable {
   }
 
   private final Session session;
+  private final long overdueNanos;
   private final long progressTimeoutNanos;
   private final long firstMessageTimeoutNanos;
   private final Opener<A> opener;
@@ -43,6 +45,9 @@ final class ReconnectingStream<A> implements AutoCloseable {
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile @Nullable ResponseStream<?, A> stream;
   private WatchStreams streams;
+
+  /// Incomplete while the router is probed because progress is overdue.
+  private volatile CompletableFuture<Boolean> overdue = CompletableFuture.completedFuture(true);
 
   /// The item that {@link #openAndAwaitStart} has received for the first {@link #poll}.
   private @Nullable Item<A> first;
@@ -61,21 +66,27 @@ final class ReconnectingStream<A> implements AutoCloseable {
   private int failures;
   private int timeouts;
 
+  /// @param progressInterval the longest time without progress on a healthy stream
   /// @param progressTimeout the time without progress after which the stream counts as broken
   /// @param isProgress whether a message is more than a heartbeat; asked before {@link #poll}
   ///   returns it
   ReconnectingStream(
-      Session session, Duration progressTimeout, Opener<A> opener, Predicate<A> isProgress) {
+      Session session,
+      Duration progressInterval,
+      Duration progressTimeout,
+      Opener<A> opener,
+      Predicate<A> isProgress) {
     this.session = session;
     this.streams = session.watches();
     this.progressTimeoutNanos = progressTimeout.toNanos();
     this.firstMessageTimeoutNanos =
-        streams.routers() == 1
+        session.health().count() == 1
             ? FIRST_MESSAGE_MAX.toNanos()
             : Math.min(FIRST_MESSAGE_MAX.toNanos(), session.attemptTimeout().floorNanos());
+    this.overdueNanos = progressInterval.plus(session.health().overdueAfter()).toNanos();
     this.opener = opener;
     this.isProgress = isProgress;
-    this.router = session.anyRouter();
+    this.router = session.health().any();
     this.reopenNanos = session.nowNanos();
   }
 
@@ -110,6 +121,7 @@ final class ReconnectingStream<A> implements AutoCloseable {
     openedNanos = session.nowNanos();
     progressNanos = openedNanos;
     answered = false;
+    router = session.health().choose(router);
     ResponseStream<?, A> opened = opener.open(streams, router);
     stream = opened;
     if (isClosed()) {
@@ -166,12 +178,20 @@ final class ReconnectingStream<A> implements AutoCloseable {
     }
     // Take a queued message before checking the timeout, even if it arrived long ago.
     long stalledAt = progressNanos + stallNanos();
-    long wait = Math.max(0, Math.min(timeoutNanos, stalledAt - now));
+    long overdueAt = progressNanos + overdueNanos;
+    long untilOverdue = overdue.isDone() ? overdueAt - now : Long.MAX_VALUE;
+    long wait = Math.max(0, Math.min(timeoutNanos, Math.min(stalledAt - now, untilOverdue)));
     Item<A> item = current.next(Duration.ofNanos(wait));
     if (item == null) {
       if (stalledAt - session.nowNanos() <= 0) {
         timeouts++;
         reopenLater(current, new Failure.Unavailable("the stream makes no progress"));
+      } else if (overdue.isDone() && overdueAt - session.nowNanos() <= 0) {
+        overdue = new CompletableFuture<>();
+        session.health().abandonIfLost(router, overdue, current::close);
+        if (isClosed()) {
+          overdue.complete(true);
+        }
       }
       return null;
     }
@@ -188,6 +208,7 @@ final class ReconnectingStream<A> implements AutoCloseable {
       progressNanos = session.nowNanos();
       failures = 0;
       timeouts = 0;
+      overdue.complete(true);
     }
     return item;
   }
@@ -205,11 +226,12 @@ final class ReconnectingStream<A> implements AutoCloseable {
 
   private long stallNanos() {
     long nanos = answered ? progressTimeoutNanos : firstMessageTimeoutNanos;
-    return nanos << Math.min(DOUBLINGS_MAX, timeouts / streams.routers());
+    return nanos << Math.min(DOUBLINGS_MAX, timeouts / session.health().count());
   }
 
   private void reopenLater(ResponseStream<?, A> current, Failure failure) {
     stream = null;
+    overdue.complete(true);
     current.close();
     if (failure instanceof Failure.Overloaded
         && refusalTimeout == null
@@ -222,7 +244,8 @@ final class ReconnectingStream<A> implements AutoCloseable {
     if (RetryRules.blamesRouter(failure)) {
       streams.reconnect(router, openedNanos);
     }
-    router = (router + 1) % streams.routers();
+    session.health().onFailure(router, failure);
+    router = session.health().next(router);
     long pause = session.retry().backoffNanos(failures++, failure);
     reopenNanos = session.nowNanos() + pause;
   }
@@ -244,6 +267,7 @@ final class ReconnectingStream<A> implements AutoCloseable {
   @Override
   public void close() {
     closed.countDown();
+    overdue.complete(true);
     session.closed(this);
     ResponseStream<?, A> current = stream;
     if (current != null) {

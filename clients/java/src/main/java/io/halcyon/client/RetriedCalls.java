@@ -4,7 +4,10 @@ import io.halcyon.client.rpc.UnaryMethod;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.RequestId;
+import io.halcyon.rpc.Failures;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Makes blocking unary calls outside the pipeline, and retries them on the routers in turn until
@@ -17,7 +20,7 @@ final class RetriedCalls {
   private final AtomicInteger preferred;
 
   RetriedCalls(Session session, Duration timeout) {
-    this(session, timeout, new AtomicInteger(session.anyRouter()));
+    this(session, timeout, new AtomicInteger(session.health().any()));
   }
 
   private RetriedCalls(Session session, Duration timeout, AtomicInteger preferred) {
@@ -84,7 +87,7 @@ final class RetriedCalls {
   private <Q, R> R call(
       UnaryMethod<Q, R> method, Q request, boolean writes, Duration total, Duration attempt) {
     requireOffLoop();
-    int routers = session.watches().routers();
+    int routers = session.health().count();
     long deadline = session.nowNanos() + total.toNanos();
     int router = preferred.get();
     boolean open = false;
@@ -95,6 +98,7 @@ final class RetriedCalls {
       if (session.isClosed()) {
         throw ended(new Failure.Unavailable("the client is closed"), open, false);
       }
+      router = session.health().choose(router);
       long sent = session.nowNanos();
       long left = deadline - sent;
       boolean limited =
@@ -105,15 +109,19 @@ final class RetriedCalls {
                   && session.retry().attemptsMax() > 1);
       Failure failure;
       try {
-        R response =
+        CompletableFuture<R> answer =
             session
                 .unary()
-                .call(
+                .start(
                     router,
                     method,
                     request,
                     limited ? Math.min(left, designedNanos + adaptive.nanos(sent)) : left,
                     session.traceparent());
+        if (designedNanos > 0 && attempts < session.retry().attemptsMax()) {
+          session.failIfLost(router, answer);
+        }
+        R response = await(answer);
         preferred.set(router);
         session.succeeded();
         adaptive.onResponse(sent + Math.max(0, designedNanos), session.nowNanos());
@@ -124,20 +132,35 @@ final class RetriedCalls {
             failure, attempts, routers, sent + Math.max(0, designedNanos), session.nowNanos());
         open |= writes && RetryRules.unaryLeavesOpen(failure, e);
       }
+      if (Thread.currentThread().isInterrupted()) {
+        throw ended(failure, open, false);
+      }
       if (suspectsConnection(failure, session.nowNanos() - sent)) {
         session.unary().reconnect(router, sent);
       }
+      router = session.health().after(router, failure);
       if (!RetryRules.mayRetryProgram(failure) || attempts >= session.retry().attemptsMax()) {
         throw ended(failure, open, false);
-      }
-      if (RetryRules.blamesRouter(failure)) {
-        router = (router + 1) % routers;
       }
       long pause = session.retry().backoffNanos(attempts - 1, failure);
       boolean late = pause >= deadline - session.nowNanos();
       if (late || !session.pause(session.budgeted(pause, failure, attempts, deadline), deadline)) {
         throw ended(failure, open, late);
       }
+    }
+  }
+
+  private static <R> R await(CompletableFuture<R> answer) {
+    try {
+      return answer.get();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof HalcyonException failed
+          ? failed
+          : new HalcyonException(Failures.fromException(e), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      answer.cancel(false);
+      throw new HalcyonException(new Failure.Unavailable("interrupted"), e);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.halcyon.client;
 
+import io.halcyon.core.failure.Failure;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.FrameConfig;
 import io.halcyon.rpc.FrameConnection;
@@ -9,10 +10,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
-/// The client's routers, and the one currently in use.
+/// The pipelines to the client's routers, and the one currently in use.
 ///
-/// All pipelined operations go to one router, so that they share frames. The first operation that
-/// sees the router fail triggers the failover for all. Thread-safe and lock-free.
+/// All pipelined operations go to one router, so that they share frames. They move on together when
+/// [RouterHealth] avoids it. Thread-safe.
 final class Routers implements AutoCloseable {
 
   /// A router and its connections, which are used round-robin.
@@ -38,16 +39,17 @@ final class Routers implements AutoCloseable {
   }
 
   private final List<Link> links;
+  private final RouterHealth health;
   private final AtomicInteger current;
 
-  /// @param first the index of the initial router, which varies to spread clients across routers
-  Routers(ClientConfig config, EventLoops loops, int first, HlcExchange hlc) {
+  Routers(ClientConfig config, EventLoops loops, RouterHealth health, HlcExchange hlc) {
+    this.health = health;
     List<String> addresses = config.addresses();
     this.links =
         IntStream.range(0, addresses.size())
             .mapToObj(i -> new Link(i, connect(addresses.get(i), config, loops, hlc)))
             .toList();
-    this.current = new AtomicInteger(first);
+    this.current = new AtomicInteger(health.any());
   }
 
   private static List<FrameConnection> connect(
@@ -63,26 +65,26 @@ final class Routers implements AutoCloseable {
   }
 
   Link current() {
+    int index = current.get();
+    if (health.isAvoided(index)) {
+      moveOn(index);
+    }
     return links.get(current.get());
   }
 
-  /// Fails over to the next connected router, or to the next router if none is connected.
+  /// Fails over after a failure that [blames the router][RetryRules#blamesRouter].
   ///
   /// @return whether the current router now differs from `failed` and is connected
-  boolean moveOn(Link failed) {
-    if (current.get() == failed.index) {
-      int next = (failed.index + 1) % links.size();
-      for (int i = 1; i < links.size(); i++) {
-        int candidate = (failed.index + i) % links.size();
-        if (links.get(candidate).connected()) {
-          next = candidate;
-          break;
-        }
-      }
-      current.compareAndSet(failed.index, next);
-    }
+  boolean failOver(Link failed, Failure failure) {
+    health.onFailure(failed.index, failure);
+    moveOn(failed.index);
     Link now = current();
     return now.index != failed.index && now.connected();
+  }
+
+  private void moveOn(int from) {
+    current.compareAndSet(
+        from, health.choose((from + 1) % count(), router -> links.get(router).connected()));
   }
 
   @Override

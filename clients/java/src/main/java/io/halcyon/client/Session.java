@@ -11,6 +11,7 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.rpc.EventLoops;
+import io.halcyon.rpc.HealthProbe;
 import io.halcyon.rpc.trace.TraceHeader;
 import java.time.Duration;
 import java.util.Objects;
@@ -49,6 +50,7 @@ final class Session implements AutoCloseable {
   private final EventLoops loops;
   private final ScheduledExecutorService timers;
   private final RequestClock requestClock = new RequestClock();
+  private final RouterHealth health;
   private final Routers routers;
   private final CallWindow window;
   private final AttemptTimeout attemptTimeout;
@@ -95,8 +97,10 @@ final class Session implements AutoCloseable {
                     + config.outstandingMax()
                     + " calls in flight",
                 OVERLOAD_RETRY));
-    this.routers = new Routers(config, loops, anyRouter(), requestClock);
     this.channels = new RouterChannels(config.addresses(), loops);
+    this.health =
+        new RouterHealth(config.addresses().size(), config.retry().attemptTimeout(), new Probes());
+    this.routers = new Routers(config, loops, health, requestClock);
     this.watches = new WatchStreams(channels);
     this.spareLoop = new SpareLoop(config);
     this.transactions = new TransactionStreams(channels);
@@ -337,9 +341,51 @@ final class Session implements AutoCloseable {
     return SystemClock.INSTANCE.monotonicNanos();
   }
 
-  /// Returns a random router index, to spread streams and transactions across routers.
-  int anyRouter() {
-    return (int) Randomness.below(config.addresses().size());
+  RouterHealth health() {
+    return health;
+  }
+
+  /// Limits a short attempt, so that an unresponsive router leaves time to try another.
+  Duration ofOneAttempt(Duration left) {
+    Duration attempt = Duration.ofNanos(attemptTimeout.nanos(nowNanos()));
+    return health.count() > 1 && attempt.compareTo(left) < 0 ? attempt : left;
+  }
+
+  /// Fails an attempt that may take any time if its router is lost, so that it can be repeated.
+  void failIfLost(int router, CompletableFuture<?> attempt) {
+    if (health.count() > 1) {
+      within(
+          health.overdueAfter(),
+          attempt,
+          () ->
+              health.abandonIfLost(
+                  router,
+                  attempt,
+                  () -> attempt.completeExceptionally(new HalcyonException(RouterHealth.LOST))));
+    }
+  }
+
+  private final class Probes implements RouterHealth.Environment {
+    @Override
+    public CompletableFuture<HealthProbe.Health> probe(int router, Duration timeout) {
+      return channels.probe(router, timeout);
+    }
+
+    @Override
+    public void schedule(Duration delay, Runnable task) {
+      try {
+        if (!closed.get()) {
+          var ignored = timers.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        }
+      } catch (RejectedExecutionException closedMeanwhile) {
+        return; // no call is left that needs a router
+      }
+    }
+
+    @Override
+    public long attemptTimeoutNanos() {
+      return attemptTimeout.nanos(nowNanos());
+    }
   }
 
   void opened(ReconnectingStream<?> stream) {

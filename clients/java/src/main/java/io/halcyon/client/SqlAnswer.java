@@ -30,6 +30,7 @@ final class SqlAnswer {
   /// The value of [SqlSession#commits] when the request was sent.
   private final long commitsBefore;
 
+  private boolean completedAny;
   private boolean onlyRowsLost;
   private boolean abandoned;
   private boolean over;
@@ -82,6 +83,7 @@ final class SqlAnswer {
         }
         case DONE -> {
           if (session.completed(response.getDone().getTag())) {
+            completedAny = true;
             return response;
           }
         }
@@ -91,7 +93,7 @@ final class SqlAnswer {
           onlyRowsLost = end.getOnlyRowsLost();
           session.ended(end);
           if (end.hasError()) {
-            throw explained(new SqlException(end.getError()));
+            throw explained(failed(new SqlException(end.getError())));
           }
         }
         default -> {
@@ -100,6 +102,13 @@ final class SqlAnswer {
       }
     }
     return null;
+  }
+
+  private SqlException failed(SqlException error) {
+    if (error.isRefusal()) {
+      session.onRefused(!mayChange || (!completedAny && SqlText.commitsAtOnce(sql)));
+    }
+    return error;
   }
 
   /// Converts an error caused by the client's own cancellation at the deadline into a timeout.
@@ -129,7 +138,7 @@ final class SqlAnswer {
   private SqlStream.Item awaitItem() throws InterruptedException {
     if (!timedOut) {
       long left = deadline.leftNanos();
-      SqlStream.Item item = left > 0 ? stream.next(left) : null;
+      SqlStream.Item item = left > 0 ? session.next(left, mayChange) : null;
       if (item != null) {
         return item;
       }
@@ -137,6 +146,7 @@ final class SqlAnswer {
     }
     SqlStream.Item item = stream.next(SqlDeadline.GRACE.leftNanos());
     if (item == null) {
+      session.blameRouter();
       broken();
       throw new HalcyonException(timeout(mayChange));
     }

@@ -135,20 +135,33 @@ final class SqlCall<T> {
     }
   }
 
-  /// Runs the work in a pooled session. Retries in another session if the first one closed before
-  /// anything was applied.
-  private T pooled(SqlPool.Waiter first, long connectUntil) {
+  /// Runs the work in a pooled session. Retries in another session if the first one closed or was
+  /// refused before anything was applied.
+  private T pooled(SqlPool.Waiter first, long firstUntil) {
     SqlPool.Waiter next = first;
+    long connectUntil = firstUntil;
     for (int attempt = 0; ; attempt++) {
       SqlSession taken = pool.take(next, deadline);
-      HalcyonException lost;
+      long commits = taken.commits();
+      RuntimeException lost;
       try {
         begin(taken);
         return work.apply(taken);
+      } catch (SqlException e) {
+        if (!e.isRefusal() || !taken.wasRefused() || taken.commits() != commits) {
+          throw e;
+        }
+        lost = e;
       } catch (HalcyonException e) {
+        if (taken.isClosed() && !canceled && !Thread.currentThread().isInterrupted()) {
+          taken.blameRouter();
+        }
         boolean undone = taken.isClosed() && e.failure() instanceof Failure.Unavailable;
         if (!undone) {
           throw e;
+        }
+        if (attempt == 0 && !deadline.isSet() && e.failure().equals(RouterHealth.LOST)) {
+          connectUntil = afterTimeout(); // a statement without a deadline may have outlasted it
         }
         lost = e;
       } finally {
@@ -168,6 +181,7 @@ final class SqlCall<T> {
     }
     running = taken;
     taken.deadline(deadline);
+    taken.repeatableIf(() -> repeatable);
   }
 
   private synchronized void end() {

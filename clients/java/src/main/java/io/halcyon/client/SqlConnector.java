@@ -20,7 +20,7 @@ final class SqlConnector {
     this.acceptsNotifications = acceptsNotifications;
     this.session = session;
     this.options = options;
-    this.preferred = new AtomicInteger(session.anyRouter());
+    this.preferred = new AtomicInteger(session.health().any());
   }
 
   SqlOptions options() {
@@ -34,26 +34,28 @@ final class SqlConnector {
         || failure instanceof Failure.DeadlineExceeded;
   }
 
-  /// Tries each router at most once.
+  /// Makes at most as many attempts as there are routers.
   ///
   /// @param round the caller's earlier rounds, each of which doubles the wait for a router
   /// @param until the deadline, in monotonic nanoseconds
   /// @throws HalcyonException if no router has opened a session; `Overloaded` if one of them is at
   ///   a limit
   SqlSession open(int round, long until) {
-    int routers = session.sql().routers();
+    int routers = session.health().count();
     long share =
         routers == 1
             ? Long.MAX_VALUE
             : session.attemptTimeout().floorNanos() << Math.min(round, DOUBLINGS_MAX);
-    int first = preferred.get();
+    int router = session.health().choose(preferred.get());
     HalcyonException cause = null;
     for (int tried = 0; ; tried++) {
-      int router = (first + tried) % routers;
       try {
-        return openAt(router, Math.min(share, until - session.nowNanos()));
+        SqlSession opened = openAt(router, Math.min(share, until - session.nowNanos()));
+        preferred.set(router);
+        return opened;
       } catch (HalcyonException e) {
         preferred.compareAndSet(router, (router + 1) % routers);
+        session.health().onFailure(router, e.failure());
         if (!isTransient(e.failure())) {
           throw e;
         }
@@ -65,6 +67,7 @@ final class SqlConnector {
             || Thread.currentThread().isInterrupted()) {
           throw cause;
         }
+        router = session.health().next(router);
       }
     }
   }
@@ -74,7 +77,9 @@ final class SqlConnector {
       throw new HalcyonException(Session.CLOSED);
     }
     Duration wait = Duration.ofNanos(Math.max(Session.ATTEMPT_NANOS_MIN, nanos));
-    SqlSession opened = new SqlSession(session.sql().open(router), options, session::traceparent);
+    SqlSession opened =
+        new SqlSession(
+            session.sql().open(router), session.health(), router, options, session::traceparent);
     AtomicBoolean late = new AtomicBoolean();
     boolean usable = false;
     try {
@@ -94,6 +99,8 @@ final class SqlConnector {
       return opened;
     } catch (HalcyonException e) {
       throw late.get() ? new HalcyonException(silent(router, wait), e) : e;
+    } catch (SqlException e) {
+      throw e.isRefusal() ? new HalcyonException(new Failure.Unavailable(e.text()), e) : e;
     } finally {
       if (!usable) {
         opened.close();

@@ -109,6 +109,11 @@ public final class SqlException extends RuntimeException {
         || error.getCode().equals(SqlState.DEADLOCK_DETECTED);
   }
 
+  /// Returns whether the router or a shard could not take the statement.
+  boolean isRefusal() {
+    return error.getCode().equals(SqlState.CANNOT_CONNECT_NOW);
+  }
+
   /// Returns whether this is the stored outcome of a request id, which holds for all its attempts.
   boolean isStored() {
     return error.getStored();

@@ -9,6 +9,8 @@ final class SqlText {
   private static final Set<String> CONTINUE_A_TRANSACTION =
       Set.of("COMMIT", "END", "ROLLBACK", "ABORT", "SAVEPOINT", "RELEASE");
   private static final Set<String> COMMITS = Set.of("COMMIT", "END");
+  private static final Set<String> COMMIT_AT_ONCE =
+      Set.of("SELECT", "INSERT", "UPDATE", "DELETE", "MERGE", "WITH", "COMMIT", "END");
   private static final Set<String> SCOPES = Set.of("LOCAL", "SESSION");
 
   private final String sql;
@@ -57,6 +59,12 @@ final class SqlText {
   static boolean isProcedural(String sql) {
     String first = new SqlText(sql).nextWord();
     return first.equals("CALL") || first.equals("DO");
+  }
+
+  /// Returns whether the text's first statement commits all its changes at once, or none. A
+  /// procedure or a schema change may commit in steps.
+  static boolean commitsAtOnce(String sql) {
+    return COMMIT_AT_ONCE.contains(new SqlText(sql).nextWord());
   }
 
   private String nextWord() {

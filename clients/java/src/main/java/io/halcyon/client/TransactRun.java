@@ -53,7 +53,7 @@ final class TransactRun<T> {
     this.request = session.nextRequestId();
     this.deadlineNanos = session.nowNanos() + client.timeout().toNanos();
     this.anchor = Optional.ofNullable(options.anchor());
-    this.router = session.anyRouter();
+    this.router = session.health().any();
   }
 
   /// The outcome of an attempt: a result, or a retryable failure.
@@ -69,6 +69,7 @@ final class TransactRun<T> {
 
   private T untilDone() {
     while (true) {
+      router = session.health().choose(router);
       Ending<T> ending = open ? statusThenSession() : session();
       if (ending instanceof Ending.Done<T> done) {
         session.succeeded();
@@ -86,7 +87,9 @@ final class TransactRun<T> {
     Optional<CommitOutcome.Committed> committed;
     try {
       committed =
-          client.awaitRead(client.status(request, anchor.orElseThrow(), router, askingTime()));
+          client.awaitRead(
+              client.status(
+                  request, anchor.orElseThrow(), router, session.ofOneAttempt(remaining())));
     } catch (HalcyonException e) {
       return lost(e);
     }
@@ -98,7 +101,8 @@ final class TransactRun<T> {
     if (session.isClosed()) {
       return lost(new HalcyonException(new Failure.Unavailable("the client is closed")));
     }
-    AsyncClient.Begun begun = client.beginAhead(options, request, anchor, router, remaining());
+    AsyncClient.Begun begun =
+        client.beginAhead(options, request, anchor, router, remaining(), true);
     try (Transaction txn = new Transaction(client, begun.transaction(), begun.answer())) {
       while (true) {
         Ending<T> attempt = attempt(txn);
@@ -159,7 +163,7 @@ final class TransactRun<T> {
   /// Handles an ambiguous commit. A transaction that neither locked nor wrote has no anchor and no
   /// recorded outcome. It had no effect, so it is retried without a status lookup.
   private Ending<T> unknown(CommitOutcome.Ambiguous ambiguous) {
-    moveOn();
+    moveOn(new Failure.Ambiguous(ambiguous.detail()));
     if (ambiguous.anchor().isEmpty()) {
       return new Ending.Lost<>(new Failure.Unavailable(ambiguous.detail()));
     }
@@ -196,12 +200,12 @@ final class TransactRun<T> {
         || failure instanceof Failure.Unavailable
         || failure instanceof Failure.Blocked
         || failure instanceof Failure.DeadlineExceeded) {
-      moveOn();
+      moveOn(failure);
       return !session.isClosed();
     }
     if (failure instanceof Failure.Ambiguous) {
       // Only a statement was ambiguous. Nothing has committed, so the transaction can be retried.
-      moveOn();
+      moveOn(failure);
       return true;
     }
     if (failure instanceof Failure.TxnEnded ended) {
@@ -212,8 +216,8 @@ final class TransactRun<T> {
         || failure instanceof Failure.NotOwner;
   }
 
-  private void moveOn() {
-    router = (router + 1) % session.transactions().routers();
+  private void moveOn(Failure failure) {
+    router = session.health().after(router, failure);
   }
 
   private void pauseOrGiveUp(Failure last, long pause) {
@@ -231,13 +235,6 @@ final class TransactRun<T> {
     return last instanceof Failure.Ambiguous
         ? new HalcyonException(last)
         : new HalcyonException(new Failure.Ambiguous(last.message()));
-  }
-
-  /// Limits a status lookup, so that an unresponsive router leaves time to try another.
-  private Duration askingTime() {
-    Duration left = remaining();
-    Duration attempt = Duration.ofNanos(session.attemptTimeout().nanos(session.nowNanos()));
-    return session.transactions().routers() > 1 && attempt.compareTo(left) < 0 ? attempt : left;
   }
 
   private Duration remaining() {

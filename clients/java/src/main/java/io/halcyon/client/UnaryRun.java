@@ -32,7 +32,7 @@ final class UnaryRun<Q, R, T> implements Session.Call {
     this.traceparent = session.traceparent();
     this.call = call;
     this.deadlineNanos = session.nowNanos() + timeout.toNanos();
-    this.router = session.anyRouter();
+    this.router = session.health().any();
   }
 
   CompletableFuture<T> future() {
@@ -48,10 +48,12 @@ final class UnaryRun<Q, R, T> implements Session.Call {
     attempts++;
     sentNanos = session.nowNanos();
     long nanos = deadlineNanos - sentNanos;
-    if (session.transactions().routers() > 1 && call.kind() != UnaryCall.Kind.BULK_WRITE) {
+    boolean bulk = call.kind() == UnaryCall.Kind.BULK_WRITE;
+    if (session.health().count() > 1 && !bulk) {
       nanos = Math.min(nanos, session.attemptTimeout().nanos(sentNanos));
     }
-    var ignored =
+    router = session.health().choose(router);
+    CompletableFuture<R> answer =
         session
             .unary()
             .start(
@@ -59,14 +61,18 @@ final class UnaryRun<Q, R, T> implements Session.Call {
                 call.method(),
                 call.request(),
                 Math.max(Session.ATTEMPT_NANOS_MIN, nanos),
-                traceparent)
-            .whenComplete((response, thrown) -> {
-              if (thrown == null) {
-                answered(response);
-              } else {
-                failed(thrown);
-              }
-            });
+                traceparent);
+    if (bulk && attempts < session.retry().attemptsMax()) {
+      session.failIfLost(router, answer);
+    }
+    var ignored =
+        answer.whenComplete((response, thrown) -> {
+          if (thrown == null) {
+            answered(response);
+          } else {
+            failed(thrown);
+          }
+        });
   }
 
   private void answered(R response) {
@@ -99,14 +105,13 @@ final class UnaryRun<Q, R, T> implements Session.Call {
     }
     session
         .attemptTimeout()
-        .onFailure(
-            failure, attempts, session.transactions().routers(), sentNanos, session.nowNanos());
+        .onFailure(failure, attempts, session.health().count(), sentNanos, session.nowNanos());
     open |=
         error == null
             ? call.kind() != UnaryCall.Kind.READ && RetryRules.unaryLeavesOpen(failure, thrown)
             : RetryRules.leavesOpen(failure, false);
-    if (RetryRules.blamesRouter(failure)) {
-      router = (router + 1) % session.transactions().routers();
+    if (error == null || !error.isRetryable()) {
+      router = session.health().after(router, failure);
     }
     if (!RetryRules.mayRetryProgram(failure)
         || attempts >= session.retry().attemptsMax()

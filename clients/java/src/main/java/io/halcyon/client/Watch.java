@@ -54,6 +54,7 @@ public final class Watch implements AutoCloseable {
     this.stream =
         new ReconnectingStream<>(
             session,
+            spec.progress(),
             silence,
             (streams, router) -> streams.open(router, request()),
             response -> isProgress(response, resolved));

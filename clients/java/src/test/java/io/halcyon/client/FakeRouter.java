@@ -145,6 +145,11 @@ final class FakeRouter implements AutoCloseable {
     return server.port();
   }
 
+  /// Sets what the health service reports.
+  void serving(boolean serving) {
+    server.serving(serving);
+  }
+
   /// Lets the next `count` operations fail.
   void failNext(int count, Failure failure) {
     for (int i = 0; i < count; i++) {

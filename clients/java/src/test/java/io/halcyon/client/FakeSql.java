@@ -15,10 +15,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 /// A SQL service that records its requests. A text with "slow" runs until it is canceled, and one
 /// with "silent" is never answered. One that starts with "SELECT n" returns the rows 1, 2 and 3.
-final class FakeSql extends SqlGrpc.SqlImplBase {
+class FakeSql extends SqlGrpc.SqlImplBase {
   /// The texts, and the kinds of other requests.
   final List<String> received = new CopyOnWriteArrayList<>();
 
@@ -26,6 +27,11 @@ final class FakeSql extends SqlGrpc.SqlImplBase {
   volatile boolean resets = true;
 
   volatile String failing = "nothing";
+
+  /// The texts that are never answered, and those that fail with 57P03.
+  volatile Predicate<String> ignores = _ -> false;
+
+  volatile Predicate<String> refuses = _ -> false;
 
   /// The role's connection limit.
   volatile int sessionsMax = Integer.MAX_VALUE;
@@ -77,6 +83,9 @@ final class FakeSql extends SqlGrpc.SqlImplBase {
           return;
         }
         running = request;
+        if (ignores.test(sql)) {
+          return;
+        }
         if (begins && !sql.equals(failing)) {
           inTransaction = true;
           send(SqlResponse.newBuilder().setDone(SqlDone.newBuilder().setTag("BEGIN")));
@@ -91,6 +100,8 @@ final class FakeSql extends SqlGrpc.SqlImplBase {
         if (sql.contains("lost") && losses.getAndDecrement() > 0) {
           sessions.decrementAndGet();
           responses.onError(Failures.exception(new Failure.Unavailable("the router is gone")));
+        } else if (refuses.test(sql)) {
+          end("57P03");
         } else if (!sql.contains("slow") && !sql.contains("silent")) {
           end(request.hasExecute() && sql.equals(failing) ? "57014" : "");
         }

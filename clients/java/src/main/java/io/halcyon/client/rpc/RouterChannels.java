@@ -5,7 +5,11 @@ import io.grpc.ManagedChannel;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.rpc.Channels;
 import io.halcyon.rpc.EventLoops;
+import io.halcyon.rpc.HealthProbe;
+import io.halcyon.rpc.HealthProbe.Health;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -34,10 +38,6 @@ public final class RouterChannels implements AutoCloseable {
     for (int i = 0; i < addresses.size(); i++) {
       reconnectedNanos.set(i, never);
     }
-  }
-
-  int count() {
-    return addresses.size();
   }
 
   String address(int router) {
@@ -73,6 +73,19 @@ public final class RouterChannels implements AutoCloseable {
         && reconnectedNanos.compareAndSet(router, last, now)) {
       channel.enterIdle();
     }
+  }
+
+  /// Asks a router whether it serves. After silence, the next probe uses a new connection, because
+  /// TCP may back off for long after the network has healed.
+  public CompletableFuture<Health> probe(int router, Duration timeout) {
+    long sentNanos = SystemClock.INSTANCE.monotonicNanos();
+    return HealthProbe.check(channel(router), timeout)
+        .thenApply(health -> {
+          if (health == Health.SILENT) {
+            reconnect(router, sentNanos);
+          }
+          return health;
+        });
   }
 
   /// Returns a counter that increases whenever the connection to a router stops accepting calls,

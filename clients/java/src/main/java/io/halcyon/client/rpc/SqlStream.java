@@ -175,13 +175,18 @@ public final class SqlStream implements AutoCloseable {
   /// Cancels the stream. The router cancels the running statement and rolls back. Idempotent.
   @Override
   public void close() {
+    cancel(new Failure.Unavailable("the session is closed"));
+  }
+
+  /// Like [#close], with the failure that the reader sees.
+  public void cancel(Failure why) {
     ClientCallStreamObserver<SqlRequest> current;
     synchronized (lock) {
       current = call;
     }
-    end(new Failure.Unavailable("the session is closed"), false);
+    end(why, false);
     if (current != null) {
-      current.cancel("the session is closed", null);
+      current.cancel(why.message(), null);
     }
   }
 

@@ -27,10 +27,6 @@ public final class SqlStreams {
     return trailers == null ? null : trailers.get(ERROR);
   }
 
-  public int routers() {
-    return channels.count();
-  }
-
   public String address(int router) {
     return channels.address(router);
   }

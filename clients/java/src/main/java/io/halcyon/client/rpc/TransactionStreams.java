@@ -18,10 +18,6 @@ public final class TransactionStreams {
     this.channels = channels;
   }
 
-  public int routers() {
-    return channels.count();
-  }
-
   /// Opens a stream to a router; returns at once.
   public TransactionStream open(int router) {
     TransactionStream stream = new TransactionStream();

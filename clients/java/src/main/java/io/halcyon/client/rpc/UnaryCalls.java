@@ -2,8 +2,8 @@ package io.halcyon.client.rpc;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.rpc.trace.TraceHeader;
@@ -18,22 +18,9 @@ public final class UnaryCalls {
     this.channels = channels;
   }
 
-  /// Makes one blocking call to a router.
-  ///
-  /// @throws HalcyonException if the call fails; [TransactionStreams#answered] returns whether the
-  ///   router reported the failure
-  public <Q, R> R call(
-      int router, UnaryMethod<Q, R> method, Q request, long timeoutNanos, String traceparent) {
-    try {
-      return ClientCalls.blockingUnaryCall(
-          channel(router, traceparent), method.descriptor, within(timeoutNanos), request);
-    } catch (StatusRuntimeException e) {
-      throw new HalcyonException(
-          TransactionStream.failure(e, method.descriptor.getFullMethodName()), e);
-    }
-  }
-
-  /// Like [#call], without blocking. The future fails with a [HalcyonException].
+  /// Starts one call to a router. The future fails with a [HalcyonException], for which
+  /// [TransactionStreams#answered] returns whether the router reported the failure. Failing or
+  /// canceling the future cancels the call.
   public <Q, R> CompletableFuture<R> start(
       int router, UnaryMethod<Q, R> method, Q request, long timeoutNanos, String traceparent) {
     UnaryAnswer<R> answer =
@@ -41,10 +28,15 @@ public final class UnaryCalls {
             method.equals(UnaryMethod.EXECUTE)
                 ? "transactions"
                 : method.descriptor.getFullMethodName());
-    ClientCalls.asyncUnaryCall(
-        channel(router, traceparent).newCall(method.descriptor, within(timeoutNanos)),
-        request,
-        answer);
+    ClientCall<Q, R> call =
+        channel(router, traceparent).newCall(method.descriptor, within(timeoutNanos));
+    ClientCalls.asyncUnaryCall(call, request, answer);
+    var ignored =
+        answer.future.whenComplete((response, thrown) -> {
+          if (thrown != null) {
+            call.cancel("the attempt has ended", null);
+          }
+        });
     return answer.future;
   }
 

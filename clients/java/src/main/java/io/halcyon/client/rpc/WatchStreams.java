@@ -20,10 +20,6 @@ public final class WatchStreams {
     this.channels = channels;
   }
 
-  public int routers() {
-    return channels.count();
-  }
-
   /// Opens a watch at a router; returns at once.
   public ResponseStream<WatchRequest, WatchResponse> open(int router, WatchRequest request) {
     ResponseStream<WatchRequest, WatchResponse> stream = new ResponseStream<>();

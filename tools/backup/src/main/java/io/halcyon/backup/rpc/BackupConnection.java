@@ -23,10 +23,9 @@ import io.halcyon.proto.v1.ProtectHistoryRequest;
 import io.halcyon.proto.v1.RecordBackupRequest;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.proto.v1.StartBackupJobRequest;
-import io.halcyon.rpc.Channels;
 import io.halcyon.rpc.Endpoints;
-import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.Failures;
+import io.halcyon.rpc.ServingChannels;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -41,8 +40,7 @@ import org.snakeyaml.engine.v2.api.Load;
 public final class BackupConnection implements Loads, BackupRegistry, AutoCloseable {
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(2);
 
-  private final EventLoops loops;
-  private final List<ManagedChannel> channels;
+  private final ServingChannels channels;
   private final Duration timeout;
 
   private final AtomicInteger next = new AtomicInteger();
@@ -51,9 +49,7 @@ public final class BackupConnection implements Loads, BackupRegistry, AutoClosea
   /// @throws IllegalArgumentException if an address is not `host:port`
   public BackupConnection(Endpoints routers, Duration timeout) {
     this.timeout = timeout;
-    this.loops = EventLoops.start(1, routers.tls());
-    this.channels =
-        routers.addresses().stream().map(router -> Channels.open(router, loops)).toList();
+    this.channels = new ServingChannels(routers);
   }
 
   @Override
@@ -139,14 +135,16 @@ public final class BackupConnection implements Loads, BackupRegistry, AutoClosea
     return Retries.call(
         timeout,
         () -> {
+          List<ManagedChannel> serving = channels.serving();
           ManagedChannel channel =
-              channels.get(Math.floorMod(next.getAndIncrement(), channels.size()));
+              serving.get(Math.floorMod(next.getAndIncrement(), serving.size()));
           try {
             return call.apply(
                 service
                     .apply(channel)
                     .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
           } catch (StatusRuntimeException e) {
+            channels.onFailure();
             throw new HalcyonException(Failures.fromException(e), e);
           }
         });
@@ -154,7 +152,6 @@ public final class BackupConnection implements Loads, BackupRegistry, AutoClosea
 
   @Override
   public void close() {
-    channels.forEach(ManagedChannel::shutdownNow);
-    loops.close();
+    channels.close();
   }
 }
