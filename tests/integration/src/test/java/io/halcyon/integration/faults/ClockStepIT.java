@@ -1,6 +1,7 @@
 package io.halcyon.integration.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import io.grpc.ManagedChannel;
@@ -9,6 +10,7 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.Program;
+import io.halcyon.client.SqlSession;
 import io.halcyon.client.Write;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
@@ -29,11 +31,13 @@ import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -100,6 +104,10 @@ class ClockStepIT {
     client.close();
     router.close();
     nodes.parallelStream().forEach(Node::close);
+  }
+
+  private static void isRefused(ThrowingCallable work) {
+    assertThatThrownBy(work).hasMessageContaining("the router is cut off");
   }
 
   private void awaitReady() {
@@ -217,7 +225,13 @@ class ClockStepIT {
   @Test
   void aRouterWithoutNodesIsNotReadyUntilTheyReturn() throws IOException {
     start(1);
-    try (EventLoops loops = EventLoops.start(1)) {
+    String url = "jdbc:postgresql://" + router.postgresAddress() + "/halcyon?user=halcyon";
+    try (EventLoops loops = EventLoops.start(1);
+        SqlSession reading = client.sql().open();
+        SqlSession writing = client.sql().open()) {
+      reading.update("CREATE TABLE t (n int PRIMARY KEY)");
+      reading.update("BEGIN; TABLE t");
+      writing.update("BEGIN; INSERT INTO t VALUES (1)");
       ManagedChannel channel = Channels.open(router.grpcAddress(), loops);
       Supplier<ServingStatus> health =
           () ->
@@ -228,9 +242,15 @@ class ClockStepIT {
       awaitUnready(router.httpAddress(), "no node has answered");
       Eventually.holds("not serving", () -> health.get() == ServingStatus.NOT_SERVING);
       assertThat(Pages.get(router.httpAddress(), "/healthz").statusCode()).isEqualTo(200);
+      isRefused(() -> reading.query("TABLE t"));
+      reading.update("ROLLBACK");
+      isRefused(() -> reading.update("INSERT INTO t VALUES (2)"));
+      isRefused(() -> writing.update("COMMIT"));
+      isRefused(() -> DriverManager.getConnection(url).close());
 
       restart(0);
       awaitReady();
+      assertThat(reading.query("TABLE t")).isEmpty();
       Eventually.holds("serving", () -> health.get() == ServingStatus.SERVING);
       channel.shutdownNow();
     }
