@@ -106,7 +106,7 @@ final class SqlAnswer {
 
   private SqlException failed(SqlException error) {
     if (error.isRefusal()) {
-      session.onRefused(!mayChange || (!completedAny && SqlText.commitsAtOnce(sql)));
+      session.failover().onRefused(!mayChange || (!completedAny && SqlText.commitsAtOnce(sql)));
     }
     return error;
   }
@@ -138,7 +138,7 @@ final class SqlAnswer {
   private SqlStream.Item awaitItem() throws InterruptedException {
     if (!timedOut) {
       long left = deadline.leftNanos();
-      SqlStream.Item item = left > 0 ? session.next(left, mayChange) : null;
+      SqlStream.Item item = left > 0 ? poll(left) : null;
       if (item != null) {
         return item;
       }
@@ -146,11 +146,15 @@ final class SqlAnswer {
     }
     SqlStream.Item item = stream.next(SqlDeadline.GRACE.leftNanos());
     if (item == null) {
-      session.blameRouter();
+      session.failover().blameRouter();
       broken();
       throw new HalcyonException(timeout(mayChange));
     }
     return item;
+  }
+
+  private SqlStream.@Nullable Item poll(long timeoutNanos) throws InterruptedException {
+    return mayChange ? stream.next(timeoutNanos) : session.failover().next(stream, timeoutNanos);
   }
 
   private void cancelAtDeadline() {

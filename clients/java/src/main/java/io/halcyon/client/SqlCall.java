@@ -148,13 +148,13 @@ final class SqlCall<T> {
         begin(taken);
         return work.apply(taken);
       } catch (SqlException e) {
-        if (!e.isRefusal() || !taken.wasRefused() || taken.commits() != commits) {
+        if (!e.isRefusal() || !taken.failover().wasRefused() || taken.commits() != commits) {
           throw e;
         }
         lost = e;
       } catch (HalcyonException e) {
         if (taken.isClosed() && !canceled && !Thread.currentThread().isInterrupted()) {
-          taken.blameRouter();
+          taken.failover().blameRouter();
         }
         boolean undone = taken.isClosed() && e.failure() instanceof Failure.Unavailable;
         if (!undone) {
@@ -181,7 +181,7 @@ final class SqlCall<T> {
     }
     running = taken;
     taken.deadline(deadline);
-    taken.repeatableIf(() -> repeatable);
+    taken.failover().repeatableIf(() -> repeatable);
   }
 
   private synchronized void end() {

@@ -79,7 +79,10 @@ final class SqlConnector {
     Duration wait = Duration.ofNanos(Math.max(Session.ATTEMPT_NANOS_MIN, nanos));
     SqlSession opened =
         new SqlSession(
-            session.sql().open(router), session.health(), router, options, session::traceparent);
+            session.sql().open(router),
+            new SqlFailover(session.health(), router),
+            options,
+            session::traceparent);
     AtomicBoolean late = new AtomicBoolean();
     boolean usable = false;
     try {

@@ -304,7 +304,7 @@ final class SqlPool {
 
   /// A session on a connection past its maximum age is replaced, so that new routers receive load.
   private static boolean isUsable(SqlSession known, SqlDeadline deadline) {
-    if (known.isClosed() || known.hasAged() || known.isOnAvoidedRouter()) {
+    if (known.isClosed() || known.hasAged() || known.failover().isAvoided()) {
       return false;
     }
     try {

@@ -25,8 +25,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -53,8 +51,7 @@ public final class SqlSession implements AutoCloseable {
   }
 
   private final SqlStream stream;
-  private final RouterHealth health;
-  private final int router;
+  private final SqlFailover failover;
   private final SqlOptions options;
   private final Supplier<String> traceparent;
   private final Map<String, String> settings;
@@ -83,35 +80,21 @@ public final class SqlSession implements AutoCloseable {
   /// The error that failed the transaction; null unless the status is `FAILED`.
   private @Nullable SqlErrorDetail failure;
 
-  /// Whether the call that uses the session will be repeated if its router is lost; null if there
-  /// is no such call.
-  private @Nullable BooleanSupplier repeatable;
-
-  /// Whether the last request was refused, and is known to have committed nothing.
-  private boolean refused;
-
   SqlSession(
-      SqlStream stream,
-      RouterHealth health,
-      int router,
-      SqlOptions options,
-      Supplier<String> traceparent) {
-    this(
-        stream, health, router, options, traceparent, new TreeMap<>(String.CASE_INSENSITIVE_ORDER));
+      SqlStream stream, SqlFailover failover, SqlOptions options, Supplier<String> traceparent) {
+    this(stream, failover, options, traceparent, new TreeMap<>(String.CASE_INSENSITIVE_ORDER));
   }
 
   private SqlSession(
       SqlStream stream,
-      RouterHealth health,
-      int router,
+      SqlFailover failover,
       SqlOptions options,
       Supplier<String> traceparent,
       Map<String, String> settings) {
-    this.health = health;
-    this.router = router;
     this.settings = settings;
     this.traceparent = traceparent;
     this.stream = stream;
+    this.failover = failover;
     this.options = options;
   }
 
@@ -120,67 +103,8 @@ public final class SqlSession implements AutoCloseable {
     return stream.hasAged();
   }
 
-  /// Returns whether new work should go to another router.
-  boolean isOnAvoidedRouter() {
-    return health.isAvoided(router);
-  }
-
-  /// Lets the session give up a request that commits nothing if its router is lost.
-  ///
-  /// @param ofCall whether the call would then be repeated; asked on any thread
-  void repeatableIf(BooleanSupplier ofCall) {
-    repeatable = ofCall;
-  }
-
-  /// Waits for the stream's next item, as [SqlStream#next] does.
-  ///
-  /// @param mayChange whether the running request may commit a change
-  SqlStream.@Nullable Item next(long timeoutNanos, boolean mayChange) throws InterruptedException {
-    BooleanSupplier repeats = repeatable;
-    long overdueNanos = health.overdueAfter().toNanos();
-    if (mayChange || repeats == null || health.count() == 1 || timeoutNanos <= overdueNanos) {
-      return stream.next(timeoutNanos);
-    }
-    SqlStream.Item item = stream.next(overdueNanos);
-    if (item != null) {
-      return item;
-    }
-    CompletableFuture<Boolean> waited = new CompletableFuture<>();
-    health.abandonIfLost(
-        router,
-        waited,
-        () -> {
-          // Once the wait is over, the session may have sent a commit.
-          synchronized (waited) {
-            if (!waited.isDone() && repeats.getAsBoolean()) {
-              stream.cancel(RouterHealth.LOST);
-            }
-          }
-        });
-    try {
-      return stream.next(timeoutNanos - overdueNanos);
-    } finally {
-      synchronized (waited) {
-        waited.complete(true);
-      }
-    }
-  }
-
-  /// Records that the session's router has failed a request.
-  void blameRouter() {
-    health.suspect(router);
-  }
-
-  /// Records that the router has refused the request with 57P03.
-  ///
-  /// @param undone whether the request is known to have committed nothing
-  void onRefused(boolean undone) {
-    blameRouter();
-    refused = undone;
-  }
-
-  boolean wasRefused() {
-    return refused;
+  SqlFailover failover() {
+    return failover;
   }
 
   /// Sets the deadline of subsequent calls.
@@ -209,8 +133,8 @@ public final class SqlSession implements AutoCloseable {
   SqlSession handBack() {
     notices = ignored -> {};
     abandonAnswer();
-    SqlSession next = new SqlSession(stream, health, router, options, traceparent, settings);
-    next.repeatable = () -> true; // the pool can do without a rollback or reset
+    SqlSession next = new SqlSession(stream, failover, options, traceparent, settings);
+    failover.repeatableIf(() -> true); // the pool can do without a rollback or reset
     next.transaction = transaction;
     next.failure = failure;
     next.lastId = lastId;
@@ -581,7 +505,7 @@ public final class SqlSession implements AutoCloseable {
     SqlRequest message = request.setId(lastId).setTraceparent(traceparent.get()).build();
     SqlParameters.requireSendable(message);
     clean = false;
-    refused = false;
+    failover.onRequest();
     stream.send(message);
     current = answer;
     return answer;
