@@ -35,17 +35,21 @@ final class Readiness implements ClockWatch.Host, AutoCloseable {
   /// Long enough for one clock poll to time out.
   private static final Duration SUSPECT_AFTER = Duration.ofMillis(2_500);
 
+  /// After a pause of the router, the poll of a dead node may fail before the others answer.
+  private static final Duration CONFIRMATION = Duration.ofSeconds(1);
+
   private final ClusterView view;
   private final AdmissionGate gate;
   private final List<String> contacts;
   private final GuardedClock clock;
   private volatile @Nullable ClockWatch watch;
-  private volatile boolean suspect;
 
   /// When a node last sent a new cluster state, which may be before the next poll finds it.
   private volatile long stateNanos;
 
   // Guarded by this.
+  private boolean suspect;
+  private long suspectNanos;
   private Consumer<Boolean> health = _ -> {};
 
   Readiness(ClusterView view, AdmissionGate gate, List<String> contacts, GuardedClock clock) {
@@ -116,8 +120,14 @@ final class Readiness implements ClockWatch.Host, AutoCloseable {
     long silenceNanos =
         Math.min(
             Objects.requireNonNull(watch).silence().toNanos(), clock.monotonicNanos() - stateNanos);
+    long now = clock.monotonicNanos();
+    if (!suspect) {
+      suspectNanos = now;
+    }
     suspect = silenceNanos >= clock.stretch(SUSPECT_AFTER.toNanos());
-    boolean silent = silenceNanos >= clock.stretch(UNRESPONSIVE_MAX.toNanos());
+    boolean silent =
+        silenceNanos >= clock.stretch(UNRESPONSIVE_MAX.toNanos())
+            && now - suspectNanos >= CONFIRMATION.toNanos();
     if (silent != gate.isCutOff()) {
       gate.setCutOff(silent);
       log.atLevel(silent ? Level.WARN : Level.INFO)
