@@ -124,9 +124,9 @@ final class Readiness implements ClockWatch.Host, AutoCloseable {
     if (!suspect) {
       suspectNanos = now;
     }
-    suspect = silenceNanos >= clock.stretch(SUSPECT_AFTER.toNanos());
+    suspect = silenceNanos >= limitNanos(SUSPECT_AFTER, suspect);
     boolean silent =
-        silenceNanos >= clock.stretch(UNRESPONSIVE_MAX.toNanos())
+        silenceNanos >= limitNanos(UNRESPONSIVE_MAX, gate.isCutOff())
             && now - suspectNanos >= CONFIRMATION.toNanos();
     if (silent != gate.isCutOff()) {
       gate.setCutOff(silent);
@@ -134,6 +134,11 @@ final class Readiness implements ClockWatch.Host, AutoCloseable {
           .log(silent ? "no node answers: not ready" : "a node answers again");
     }
     publish();
+  }
+
+  /// A slow machine waits longer. Once the limit is passed, only an answer ends the silence.
+  private long limitNanos(Duration limit, boolean passed) {
+    return passed ? limit.toNanos() : clock.stretch(limit.toNanos());
   }
 
   @Override
