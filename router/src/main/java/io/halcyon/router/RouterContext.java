@@ -67,7 +67,18 @@ record RouterContext(
     closers.push(CarrierScheduler.watch(loops.next())::close);
     closers.push(observe(audit, loops, metrics)::close);
     return new RouterContext(
-        config, identity, clock, view, gate, tls, environment, loops, metrics, tracing, audit, closers);
+        config,
+        identity,
+        clock,
+        view,
+        gate,
+        tls,
+        environment,
+        loops,
+        metrics,
+        tracing,
+        audit,
+        closers);
   }
 
   /// Registers the audit trail's metrics, and starts writing its counts.
