@@ -17,6 +17,9 @@ import java.util.concurrent.ConcurrentHashMap;
 /// A fault applies to all current and future connections: Raft, leases, clock checks, snapshots and
 /// the router's calls. Bytes on a blocked link are buffered without an error, as in TCP when
 /// packets are dropped. They arrive after {@link #heal} unless one side has closed the connection.
+/// After a cut of 10 s or more, a connection stays stalled until TCP would retransmit, which may
+/// take as long again; new connections work at once.
+///
 /// Faults are cumulative and survive restarts. Clients can always reach the router.
 ///
 /// Thread-safe.
@@ -134,6 +137,9 @@ public final class ClusterNetwork {
 
   private LinkState state(int owner, InetSocketAddress peer) {
     int other = ownerOf(peer.getPort());
+    if (paused.contains(owner) || paused.contains(other)) {
+      return LinkState.PAUSED;
+    }
     long nanos = oneWayNanos(owner, other);
     return new LinkState(passes(owner, other), passes(other, owner), nanos, nanos);
   }
@@ -149,9 +155,6 @@ public final class ClusterNetwork {
   }
 
   private boolean passes(int from, int to) {
-    if (paused.contains(from) || paused.contains(to)) {
-      return false;
-    }
     return from == to
         || !(isolated.contains(from)
             || isolated.contains(to)

@@ -34,7 +34,8 @@ public final class FaultySockets implements ChannelFactory<NioSocketChannel> {
     return socket;
   }
 
-  /// Delivers the buffered bytes of the links that are open again. Call it after each heal.
+  /// Delivers the buffered bytes of the links that are open again: at once, or after a long cut
+  /// when TCP would. Call it after each heal.
   public void release() {
     gates.forEach(LinkGate::release);
   }
