@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /// Disturbs the network between hosts with inbound firewall rules on each host. So each direction
-/// is controlled separately, and traffic from anything but a server passes.
+/// is controlled separately, and anything but a server counts as a client.
 ///
 /// Owned by the thread that drives the cluster.
 final class Firewalls implements Network {
@@ -36,6 +36,11 @@ final class Firewalls implements Network {
   public void setFaults(Disorder wanted) {
     disorder = wanted;
     addresses.keySet().forEach(this::apply);
+  }
+
+  @Override
+  public boolean losesPackets() {
+    return true;
   }
 
   /// Installs the current rules in a host's new network namespace, which has none.
@@ -67,6 +72,13 @@ final class Firewalls implements Network {
                 .formatted(address, disorder.lossPercent().get(server)));
       }
     });
+    if (disorder.cutFromClients().contains(server)) {
+      // Without acknowledgements the other direction stops too.
+      addresses.values().forEach(address -> rules.add("-A INPUT -s " + address + " -j ACCEPT"));
+      for (Hosts.Listener listener : List.of(Hosts.Listener.RPC, Hosts.Listener.POSTGRES)) {
+        rules.add("-A INPUT -p tcp --dport " + Subnet.port(server, listener) + " -j DROP");
+      }
+    }
     return rules;
   }
 

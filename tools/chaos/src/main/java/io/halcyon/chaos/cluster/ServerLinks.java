@@ -40,7 +40,7 @@ final class ServerLinks implements Network {
 
   @Override
   public void setFaults(Disorder disorder) {
-    if (!disorder.lossPercent().isEmpty()) {
+    if (!disorder.lossPercent().isEmpty() || !disorder.cutFromClients().isEmpty()) {
       throw new IllegalStateException("packet loss needs the backend containers or netns");
     }
     var _ = apply(new LinkFaults(disorder.cut(), faults.delays()));

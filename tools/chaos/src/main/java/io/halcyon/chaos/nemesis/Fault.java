@@ -193,6 +193,19 @@ public sealed interface Fault {
   /// @param choice selects the shard; may be arbitrarily large
   record CutLeader(int choice, Duration length) implements Fault {}
 
+  /// Cuts the link between a data shard's leader and one other server for a while.
+  ///
+  /// @param choice selects the shard; may be arbitrarily large
+  /// @param others the other end is the first of these that is not the leader
+  record CutLink(int choice, List<ServerId> others, Duration length) implements Fault {
+    public CutLink {
+      others = List.copyOf(others);
+    }
+  }
+
+  /// Cuts all clients off from a router for a while. The router stays ready.
+  record CutClients(ServerId router, Duration length) implements Fault {}
+
   /// Partitions a router and the leader of the first data shard, which assigns scan timestamps,
   /// from the other servers, while another leader's clock is ahead. The partitioned pair learns
   /// nothing of that leader's writes.
@@ -322,6 +335,8 @@ public sealed interface Fault {
               .formatted(f.paused(), seconds(f.length()), f.killed());
       case Cut f -> f.partition().name() + " for " + seconds(f.length());
       case CutLeader f -> "cut a leader off for " + seconds(f.length());
+      case CutLink f -> "cut a link of a leader for " + seconds(f.length());
+      case CutClients f -> "cut the clients from " + f.router() + " for " + seconds(f.length());
       case CutAhead f -> "cut a leader off from one that is ahead for " + seconds(f.length());
       case ClockAndCut f ->
           "%s, clock of %s %+.2f s, for %s"

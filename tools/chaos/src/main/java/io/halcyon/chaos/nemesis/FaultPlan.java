@@ -39,6 +39,13 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
   private static final int CUT_MILLIS_MIN = 1_500;
 
   private static final int CUT_MILLIS_MAX = 7_000;
+
+  /// Long enough for a pause to fail the run, and for TCP's backoff to last as long after the heal.
+  public static final Duration LONG_CUT_MIN = Duration.ofSeconds(14);
+
+  /// Where partitions may be long, one in so many is.
+  private static final int LONG_CUT_ODDS = 3;
+
   private static final int FLAP_MILLIS_MIN = 300;
   private static final int FLAP_MILLIS_MAX = 1_600;
   private static final int FLAPS_MAX = 6;
@@ -109,21 +116,27 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
   /// Separate, so that a seed gives the same other faults with and without outages.
   private final RandomGenerator outageRandom;
 
+  /// Separate, so that a seed gives the same faults on every backend, but for their lengths.
+  private final RandomGenerator longCutRandom;
+
   private final List<ServerId> all;
   private final List<ServerId> nodes;
   private final List<ServerId> routers;
   private final List<NemesisKind> kinds;
   private final Duration slowdown;
+  private final Duration partitionMax;
   private final Optional<Duration> length;
   private final List<NemesisKind> round = new ArrayList<>();
   private final List<Fault.Split.Victim> splitVictims = new ArrayList<>();
 
   public FaultPlan(long seed, List<ServerId> servers, Collection<NemesisKind> kinds) {
-    this(seed, servers, kinds, SLOWDOWN_LENGTH, Optional.empty());
+    this(seed, servers, kinds, SLOWDOWN_LENGTH, Duration.ZERO, Optional.empty());
   }
 
   /// @param kinds of the faults, at least one
   /// @param slowdown how long slow links and starvation last
+  /// @param partitionMax how long a long partition may last. There is none if that is less than
+  ///   [#LONG_CUT_MIN], for which a single link is cut in any case
   /// @param length how long every fault lasts, in place of its own time. It changes no other choice
   /// @throws IllegalArgumentException if there are too few servers for one of them
   public FaultPlan(
@@ -131,9 +144,12 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
       List<ServerId> servers,
       Collection<NemesisKind> kinds,
       Duration slowdown,
+      Duration partitionMax,
       Optional<Duration> length) {
     this.length = length;
     this.slowdown = slowdown;
+    this.partitionMax = partitionMax;
+    this.longCutRandom = Randomness.seeded(Long.reverse(~seed));
     this.random = Randomness.seeded(seed);
     this.outageRandom = Randomness.seeded(~seed);
     this.all = List.copyOf(servers);
@@ -261,20 +277,26 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
       case SPREAD, AUTO_SPREAD -> spread(kind == NemesisKind.AUTO_SPREAD);
       case REPLICATION ->
           new Fault.Replication(random.nextBoolean(), any(nodes), shortLapse(), down());
-      case ISOLATE -> new Fault.Cut(isolated(any(nodes)), cut());
-      case MAJORITY -> new Fault.Cut(majority(), cut());
+      case ISOLATE -> new Fault.Cut(isolated(any(nodes)), partitioned());
+      case MAJORITY -> new Fault.Cut(majority(), partitioned());
       case SHATTER ->
-          new Fault.Cut(Partition.between("cut all nodes from each other", nodes, nodes), cut());
-      case BRIDGE -> new Fault.Cut(Partition.bridge(shuffled(nodes)), cut());
-      case RING -> new Fault.Cut(Partition.ring(shuffled(nodes)), cut());
-      case ONE_WAY -> new Fault.Cut(oneWay(), cut());
-      case ISOLATE_LEADER -> new Fault.CutLeader(random.nextInt(Integer.MAX_VALUE), cut());
-      case ISOLATE_FOLLOWER -> silence(Role.FOLLOWER, Means.ISOLATE, cut());
-      case ISOLATE_SYSTEM_LEADER -> silence(Role.SYSTEM_LEADER, Means.ISOLATE, cut());
+          new Fault.Cut(
+              Partition.between("cut all nodes from each other", nodes, nodes), partitioned());
+      case BRIDGE -> new Fault.Cut(Partition.bridge(shuffled(nodes)), partitioned());
+      case RING -> new Fault.Cut(Partition.ring(shuffled(nodes)), partitioned());
+      case ONE_WAY -> new Fault.Cut(oneWay(), partitioned());
+      case ISOLATE_LEADER -> new Fault.CutLeader(random.nextInt(Integer.MAX_VALUE), partitioned());
+      case ISOLATE_FOLLOWER -> silence(Role.FOLLOWER, Means.ISOLATE, partitioned());
+      case ISOLATE_SYSTEM_LEADER -> silence(Role.SYSTEM_LEADER, Means.ISOLATE, partitioned());
       case CUT_AHEAD ->
           new Fault.CutAhead(Duration.ofMillis(SKEW_MILLIS_MAX), lasting(AHEAD_LENGTH));
-      case CUT_ROUTER -> new Fault.Cut(cutRouter(), cut());
+      case CUT_ROUTER -> new Fault.Cut(cutRouter(), partitioned());
       case ISOLATE_ROUTER -> new Fault.Cut(isolated(lostRouter()), lasting(ROUTER_LOST));
+      case NODE_LINK ->
+          new Fault.CutLink(random.nextInt(Integer.MAX_VALUE), shuffled(nodes), longCut());
+      case ROUTER_LINK ->
+          new Fault.CutLink(random.nextInt(Integer.MAX_VALUE), List.of(any(routers)), longCut());
+      case CLIENT_LINK -> new Fault.CutClients(any(routers), longCut());
       case FLAP -> flap();
       case LOSS -> loss();
       case DELAY -> delay();
@@ -418,6 +440,17 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
 
   private Duration cut() {
     return lasting(lapse());
+  }
+
+  private Duration partitioned() {
+    Duration usual = cut();
+    boolean mayBeLong = partitionMax.compareTo(LONG_CUT_MIN) >= 0;
+    return mayBeLong && longCutRandom.nextInt(LONG_CUT_ODDS) == 0 ? longCut() : usual;
+  }
+
+  private Duration longCut() {
+    long more = Math.max(0, partitionMax.minus(LONG_CUT_MIN).toMillis());
+    return lasting(LONG_CUT_MIN.plusMillis(longCutRandom.nextLong(more + 1)));
   }
 
   private Duration shortLapse() {

@@ -4,6 +4,7 @@ import io.halcyon.chaos.cluster.Network.Link;
 import io.halcyon.chaos.cluster.ServerId;
 import io.halcyon.chaos.cluster.Topology;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -47,12 +48,43 @@ public record Impact(Set<Integer> shards, Set<ServerId> routers) {
     return new Impact(shards, routers);
   }
 
+  /// Returns the routers that must go on committing for their clients during a partition: each
+  /// shard has a replica that can lead it, and the router reaches every such replica, directly or
+  /// through one node.
+  ///
+  /// @param fault as {@link Nemesis#aim} returns it
+  public static Set<ServerId> serving(Fault fault, Topology topology, List<ServerId> servers) {
+    Collection<ServerId> victims = victims(fault, topology, servers);
+    Set<Link> cut = cut(fault);
+    Set<ServerId> leaders = new HashSet<>();
+    for (Topology.Shard shard : topology.shards()) {
+      List<ServerId> electable =
+          shard.replicas().stream().filter(node -> hasQuorum(node, shard, List.of(), cut)).toList();
+      if (electable.isEmpty()) {
+        return Set.of();
+      }
+      leaders.addAll(electable);
+    }
+    return servers.stream()
+        .filter(server -> !server.isNode() && !victims.contains(server))
+        .filter(router -> leaders.stream().allMatch(node -> reaches(router, node, servers, cut)))
+        .collect(Collectors.toSet());
+  }
+
+  private static boolean reaches(
+      ServerId router, ServerId node, List<ServerId> all, Set<Link> cut) {
+    return all.stream()
+        .anyMatch(via -> via.isNode() && connected(router, via, cut) && connected(via, node, cut));
+  }
+
   private static boolean keepsLeaderAndQuorum(
       Topology.Shard shard, Collection<ServerId> victims, Set<Link> cut) {
     ServerId leader = shard.leader().orElse(null);
-    if (leader == null || victims.contains(leader)) {
-      return false;
-    }
+    return leader != null && !victims.contains(leader) && hasQuorum(leader, shard, victims, cut);
+  }
+
+  private static boolean hasQuorum(
+      ServerId leader, Topology.Shard shard, Collection<ServerId> victims, Set<Link> cut) {
     long healthy =
         shard.replicas().stream()
             .filter(node -> !victims.contains(node) && connected(leader, node, cut))
@@ -83,6 +115,7 @@ public record Impact(Set<Integer> shards, Set<ServerId> routers) {
   private static Collection<ServerId> victims(Fault fault, Topology topology, List<ServerId> all) {
     return switch (fault) {
       case Fault.Kill f -> List.of(f.server());
+      case Fault.CutClients f -> List.of(f.router());
       case Fault.Wipe f -> List.of(f.server());
       case Fault.Clock f -> List.of(f.server());
       case Fault.ClockLeap f -> List.of(f.server());
@@ -120,7 +153,11 @@ public record Impact(Set<Integer> shards, Set<ServerId> routers) {
       case Fault.Erase _ -> all;
       case Fault.Spread f -> victims(f.meanwhile(), topology, all);
       case Fault.Cut _, Fault.Flap _, Fault.Transfer _, Fault.Backup _ -> List.of();
-      case Fault.KillLeader _, Fault.CutLeader _, Fault.CutAhead _, Fault.Silence _ ->
+      case Fault.KillLeader _,
+          Fault.CutLeader _,
+          Fault.CutLink _,
+          Fault.CutAhead _,
+          Fault.Silence _ ->
           throw new IllegalArgumentException("not aimed: " + fault);
     };
   }

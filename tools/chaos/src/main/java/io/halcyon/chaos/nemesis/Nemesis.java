@@ -80,6 +80,7 @@ public final class Nemesis {
     return switch (fault) {
       case Fault.KillLeader kill -> aim(kill);
       case Fault.CutLeader cut -> aim(cut);
+      case Fault.CutLink cut -> aim(cut);
       case Fault.CutAhead cut -> aim(cut);
       case Fault.Silence silence -> aim(silence);
       default -> fault;
@@ -135,6 +136,17 @@ public final class Nemesis {
     List<ServerId> nodes = cluster.servers().stream().filter(ServerId::isNode).toList();
     String name = "cut " + leader + ", leader of s" + shard + ", from the other nodes";
     return new Fault.Cut(Partition.between(name, List.of(leader), nodes), cut.length());
+  }
+
+  private Fault aim(Fault.CutLink cut) {
+    Map<Integer, ServerId> leaders = leaders("a data shard", shard -> shard > 0);
+    List<Integer> shards = leaders.keySet().stream().filter(shard -> shard > 0).toList();
+    int shard = shards.get(cut.choice() % shards.size());
+    ServerId leader = Objects.requireNonNull(leaders.get(shard));
+    ServerId other =
+        cut.others().stream().filter(each -> !each.equals(leader)).findFirst().orElseThrow();
+    String name = "cut " + leader + ", leader of s" + shard + ", from " + other;
+    return new Fault.Cut(Partition.between(name, List.of(leader), List.of(other)), cut.length());
   }
 
   private ServerId leadingFewest(int choice) {
@@ -281,12 +293,18 @@ public final class Nemesis {
         cluster.resume(both.paused());
       }
       case Fault.Cut cut -> disorder(Network.Disorder.cutting(cut.partition().cut()), cut.length());
+      case Fault.CutClients cut ->
+          disorder(new Network.Disorder(Set.of(), Map.of(), Set.of(cut.router())), cut.length());
       case Fault.ClockAndCut both -> {
         cluster.machine(both.fast()).clock(both.ahead(), 0);
         disorder(Network.Disorder.cutting(both.partition().cut()), both.length());
         cluster.machine(both.fast()).clock(Duration.ZERO, 0);
       }
-      case Fault.KillLeader _, Fault.CutAhead _, Fault.CutLeader _, Fault.Silence _ ->
+      case Fault.KillLeader _,
+          Fault.CutAhead _,
+          Fault.CutLeader _,
+          Fault.CutLink _,
+          Fault.Silence _ ->
           throw new IllegalStateException("not aimed: " + fault);
       case Fault.Flap flap -> {
         Duration half = flap.period().dividedBy(2);
@@ -296,7 +314,7 @@ public final class Nemesis {
         }
       }
       case Fault.Loss loss ->
-          disorder(new Network.Disorder(Set.of(), loss.percent()), loss.length());
+          disorder(new Network.Disorder(Set.of(), loss.percent(), Set.of()), loss.length());
       case Fault.Delay delay ->
           slowdowns.delay(delay.nodes(), delay.least(), delay.jitter(), delay.length());
       case Fault.SlowLinks slow -> {

@@ -91,6 +91,9 @@ public enum NemesisKind {
       "a leader and a router are cut off from the others, one of whose clocks is 0.4 s ahead"),
   CUT_ROUTER("cut-router", "partition", 2, "a router cannot reach some of the nodes"),
   FLAP("flap", "partition", 2, "one node is cut off and joined again, several times a few seconds"),
+  NODE_LINK("node-link", "link", 3, "a shard's leader cannot reach one other node"),
+  ROUTER_LINK("router-link", "link", 3, "a router cannot reach one shard's leader"),
+  CLIENT_LINK("client-link", "link", 1, "the clients cannot reach one router"),
   LOSS("loss", "loss", 1, "servers lose 5 to 30 % of the packets from other servers"),
   DELAY("delay", "delay", 2, "what one node receives, or all, arrives 5 to 100 ms later"),
   LAG("lag", "delay", 3, "what one node receives arrives 50 ms later, for half a minute"),
@@ -150,7 +153,12 @@ public enum NemesisKind {
 
   /// Returns whether it needs a backend that can lose packets.
   public boolean needsPacketLoss() {
-    return this == LOSS;
+    return this == LOSS || this == CLIENT_LINK;
+  }
+
+  /// Returns whether it cuts links, so that commits are checked for pauses during and after it.
+  public boolean cutsLinks() {
+    return family.equals("partition") || family.equals("link") || this == ISOLATE_ROUTER;
   }
 
   /// Returns whether it comes after the other kinds in each round. An outage is so long that it

@@ -1,6 +1,8 @@
 package io.halcyon.chaos.progress;
 
+import io.halcyon.chaos.cluster.ServerId;
 import io.halcyon.chaos.cluster.rpc.AdminClient;
+import io.halcyon.checker.report.Fault;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.verify.database.Placement;
 import io.halcyon.verify.run.FaultLog;
@@ -8,14 +10,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Runs the uncontended sessions throughout a run, collects what may explain their failures, and
-/// checks their throughput on request. One thread at a time drives it.
+/// checks their throughput, and the pauses around a partition, on request. One thread at a time
+/// drives it.
 public final class ProgressMonitor implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ProgressMonitor.class);
   private static final Duration TERMS_INTERVAL = Duration.ofSeconds(1);
@@ -24,12 +31,18 @@ public final class ProgressMonitor implements AutoCloseable {
   /// A thread that wakes up this late shows that the whole machine may have been paused.
   private static final Duration MACHINE_PAUSE = Duration.ofSeconds(2);
 
+  /// How long after a long partition the leaders may take to return to their preferred nodes.
+  private static final Duration LEADERS_RETURN = Duration.ofSeconds(20);
+
   private final AdminClient admin;
   private final Duration window;
   private final Duration timeout;
   private final UncontendedSessions sessions;
+  private final PartitionSessions partitionSessions;
   private final Loops observers = new Loops("chaos-observer");
   private final List<Disturbance> disturbances = Collections.synchronizedList(new ArrayList<>());
+  private final List<Disturbance> machinePauses = new CopyOnWriteArrayList<>();
+  private final List<PauseCheck> pauses = new ArrayList<>();
 
   /// The faults since the servers were last seen ready. They last until that is seen again.
   private final List<Disturbance> unsettled = new ArrayList<>();
@@ -49,6 +62,7 @@ public final class ProgressMonitor implements AutoCloseable {
     this.window = window;
     this.timeout = timeout;
     this.sessions = new UncontendedSessions(routers, placement, timeout.plus(AbortCheck.GRACE));
+    this.partitionSessions = new PartitionSessions(routers);
   }
 
   /// Creates the sessions' tables and keys.
@@ -56,6 +70,7 @@ public final class ProgressMonitor implements AutoCloseable {
   /// @throws IllegalStateException if that fails repeatedly
   public void setUp() {
     sessions.setUp();
+    partitionSessions.setUp(timeout);
   }
 
   /// Starts the sessions, lets them warm up for a window, and measures their fault-free rate in the
@@ -95,7 +110,7 @@ public final class ProgressMonitor implements AutoCloseable {
   private void tick(AtomicLong lastTick, long now) {
     long last = lastTick.getAndSet(now);
     if (now - last > MACHINE_PAUSE.toNanos()) {
-      disturbances.add(new Disturbance("pause of the machine", last, now, Explains.EVERYTHING));
+      machinePauses.add(new Disturbance("pause of the machine", last, now, Explains.EVERYTHING));
     }
   }
 
@@ -151,6 +166,50 @@ public final class ProgressMonitor implements AutoCloseable {
     return result.recovered();
   }
 
+  /// Starts the commits that {@link #judgePauses} judges. Call it just before a partition.
+  public void beforePartition(FaultLog run) {
+    partitionSessions.start(run::nowNanos);
+  }
+
+  /// Waits until every router and the Java client commit again, for the timeout at most, and judges
+  /// their pauses.
+  ///
+  /// @param serving the routers that had to commit during the partition
+  /// @param awaitsLeaders whether to go on until the leaders are back at their preferred nodes. A
+  ///   connection to such a node that is still backing off shows only then
+  public void judgePauses(
+      Fault partition, Set<ServerId> serving, boolean awaitsLeaders, FaultLog run) {
+    if (awaitsLeaders) {
+      await(this::leadersArePreferred, TERMS_INTERVAL, LEADERS_RETURN, run);
+    }
+    long settled = run.nowNanos();
+    await(() -> partitionSessions.haveCommittedSince(settled), TICK, timeout, run);
+    List<Attempt> attempts = partitionSessions.stop();
+    Set<String> names = serving.stream().map(ServerId::toString).collect(Collectors.toSet());
+    var observed =
+        new PauseCheck.Window(partition.name(), names, partition.toNanos(), run.nowNanos());
+    PauseCheck check = PauseCheck.of(observed, attempts, machinePauses);
+    pauses.add(check);
+    run.report("longest pauses, " + check.describe());
+  }
+
+  private boolean leadersArePreferred() {
+    try {
+      return admin.topology().dataShards().stream()
+          .allMatch(shard -> shard.replicas().stream().limit(1).anyMatch(shard::isLedBy));
+    } catch (IllegalStateException e) {
+      log.atDebug().setCause(e).log("leaders not read");
+      return false;
+    }
+  }
+
+  private static void await(BooleanSupplier condition, Duration poll, Duration most, FaultLog run) {
+    long deadline = run.nowNanos() + most.toNanos();
+    while (!condition.getAsBoolean() && run.nowNanos() < deadline) {
+      LockSupport.parkNanos(poll.toNanos());
+    }
+  }
+
   /// Ends the sessions, and judges their transactions.
   public ProgressReport finish(FaultLog run) {
     sessions.close();
@@ -159,19 +218,22 @@ public final class ProgressMonitor implements AutoCloseable {
     observers.close();
     List<Disturbance> all = new ArrayList<>(disturbances);
     all.addAll(unsettled);
+    all.addAll(machinePauses);
     RecoveryCheck check = recovery;
     ProgressReport report =
         new ProgressReport(
             AbortCheck.of(sessions.attempts(), all),
             check == null ? "not measured" : check.describeBaseline(),
-            recoveries);
+            recoveries,
+            pauses);
     run.report(report.aborts().summary());
     return report;
   }
 
   @Override
   public void close() {
-    try (observers) {
+    try (observers;
+        partitionSessions) {
       sessions.close();
     }
   }

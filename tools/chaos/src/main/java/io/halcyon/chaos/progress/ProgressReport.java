@@ -9,10 +9,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// The results of the progress check and the recovery checks.
+/// The results of the checks of progress, recovery and pauses.
 ///
 /// @param baseline the fault-free rate, in words
-public record ProgressReport(AbortCheck aborts, String baseline, List<Recovery> recoveries) {
+public record ProgressReport(
+    AbortCheck aborts, String baseline, List<Recovery> recoveries, List<PauseCheck> pauses) {
   private static final int ABORTS_IN_PROBLEMS_MAX = 10;
 
   /// One recovery check.
@@ -34,6 +35,7 @@ public record ProgressReport(AbortCheck aborts, String baseline, List<Recovery> 
 
   public ProgressReport {
     recoveries = List.copyOf(recoveries);
+    pauses = List.copyOf(pauses);
   }
 
   /// Returns what makes the run fail. The page lists all unexplained aborts, and this the first.
@@ -49,6 +51,7 @@ public record ProgressReport(AbortCheck aborts, String baseline, List<Recovery> 
     recoveries.stream()
         .filter(each -> !each.recovered())
         .forEach(each -> problems.add(each.describe()));
+    pauses.forEach(each -> problems.addAll(each.problems()));
     return problems;
   }
 
@@ -63,6 +66,12 @@ public record ProgressReport(AbortCheck aborts, String baseline, List<Recovery> 
                 "recovery",
                 "%s; in the slowest of %d checks, %s"
                     .formatted(baseline, recoveries.size(), slowest.describe())));
+    pauses.stream()
+        .max(Comparator.comparing(PauseCheck::longest))
+        .ifPresent(worst ->
+            facts.put(
+                "pauses",
+                "the longest of %d partitions, %s".formatted(pauses.size(), worst.describe())));
     return facts;
   }
 
@@ -77,6 +86,12 @@ public record ProgressReport(AbortCheck aborts, String baseline, List<Recovery> 
       page.remark("Recovery", baseline, lines);
     } else {
       page.problem("Recovery", baseline, lines);
+    }
+    List<String> partitions = pauses.stream().map(PauseCheck::describe).toList();
+    if (pauses.stream().anyMatch(each -> !each.problems().isEmpty())) {
+      page.problem("Pauses", "commits stopped during or after a partition", partitions);
+    } else if (!pauses.isEmpty()) {
+      page.remark("Pauses", "the longest times without a commit", partitions);
     }
   }
 }

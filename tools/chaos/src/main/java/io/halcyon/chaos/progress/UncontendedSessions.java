@@ -60,18 +60,18 @@ final class UncontendedSessions implements AutoCloseable {
   ///
   /// @throws IllegalStateException if that fails repeatedly
   void setUp() {
-    sessions.forEach(this::setUp);
+    sessions.forEach(session -> setUp(session.name(), () -> session.setUp(routers.getFirst())));
   }
 
-  private void setUp(UncontendedSession session) {
+  static void setUp(String session, Runnable statements) {
     for (int tries = 1; ; tries++) {
       try {
-        session.setUp(routers.getFirst());
+        statements.run();
         return;
       } catch (HalcyonException | SqlException e) {
         if (tries == SET_UP_TRIES) {
           throw new IllegalStateException(
-              "cannot set up the session " + session.name() + ": " + e.getMessage(), e);
+              "cannot set up the session " + session + ": " + e.getMessage(), e);
         }
       }
     }
@@ -103,11 +103,25 @@ final class UncontendedSessions implements AutoCloseable {
     Shape shape = SHAPES.get(round % SHAPES.size());
     int router = round / SHAPES.size() % routers.size();
     int first = round % (UncontendedSession.KEYS - UncontendedSession.SEVERAL);
+    String what = shape.title() + " through " + ServerId.router(router + 1);
+    Attempt attempt =
+        attempt(
+            session.name(),
+            what,
+            runNanos,
+            () -> session.transact(routers.get(router), shape, first));
+    synchronized (attempts) {
+      attempts.add(attempt);
+    }
+  }
+
+  /// Runs a transaction, and returns how it ended.
+  static Attempt attempt(String session, String what, LongSupplier runNanos, Runnable transaction) {
     Outcome outcome = Outcome.COMMITTED;
     String error = "";
     long from = runNanos.getAsLong();
     try {
-      session.transact(routers.get(router), shape, first);
+      transaction.run();
     } catch (SqlException e) {
       outcome = outcomeOf(e.sqlState());
       error = e.sqlState() + " " + e.text() + e.detail().map(detail -> ": " + detail).orElse("");
@@ -115,11 +129,7 @@ final class UncontendedSessions implements AutoCloseable {
       outcome = outcomeOf(e.failure());
       error = e.failure().getClass().getSimpleName() + " " + e.failure().message();
     }
-    String what = shape.title() + " through " + ServerId.router(router + 1);
-    Attempt attempt = new Attempt(session.name(), what, from, runNanos.getAsLong(), outcome, error);
-    synchronized (attempts) {
-      attempts.add(attempt);
-    }
+    return new Attempt(session, what, from, runNanos.getAsLong(), outcome, error);
   }
 
   static Outcome outcomeOf(String sqlState) {

@@ -4,6 +4,7 @@ import io.halcyon.chaos.application.ApplicationRun;
 import io.halcyon.chaos.application.ClusterEnvironment;
 import io.halcyon.chaos.application.CommandResult;
 import io.halcyon.chaos.cluster.ClusterDriver;
+import io.halcyon.chaos.cluster.Network;
 import io.halcyon.chaos.cluster.Topology;
 import io.halcyon.chaos.cluster.rpc.AdminClient;
 import io.halcyon.chaos.cluster.rpc.NodeViews;
@@ -87,6 +88,9 @@ final class Chaos implements FaultInjector {
             cluster.servers(),
             spec.kinds(),
             spec.slowdown(),
+            cluster.network().filter(Network::losesPackets).isPresent()
+                ? spec.partitionMax()
+                : Duration.ZERO,
             spec.faultDuration());
     this.timing = Randomness.seeded(~spec.traffic().seed());
   }
@@ -225,6 +229,8 @@ final class Chaos implements FaultInjector {
   private boolean one(Probe probe, FaultLog faults) throws InterruptedException {
     FaultPlan.Planned planned = plan.next();
     NemesisKind kind = planned.kind();
+    // A partition beside a server that is still starting may leave no majority.
+    Optional<ProgressMonitor> pauses = Optional.empty();
     if (kind.buildsBacklog()) {
       if (!ready("before: " + planned.fault().describe(), faults)) {
         return false;
@@ -232,6 +238,7 @@ final class Chaos implements FaultInjector {
       monitor.ifPresent(each -> each.remeasure(faults));
     } else if (monitor.isPresent() && cluster.unready().isEmpty()) {
       monitor.get().ready(faults.nowNanos());
+      pauses = monitor.filter(_ -> kind.cutsLinks());
     }
     Fault fault = planned.fault();
     Topology topology;
@@ -242,6 +249,7 @@ final class Chaos implements FaultInjector {
       topology = admin.topology();
       String name = fault.describe();
       monitor.ifPresent(each -> each.injected(name, faults.nowNanos(), kind.explains()));
+      pauses.ifPresent(each -> each.beforePartition(faults));
       number = faults.begin(name);
       effect = nemesis.inflict(fault);
     } catch (IllegalStateException e) {
@@ -252,10 +260,20 @@ final class Chaos implements FaultInjector {
     Healed healed = new Healed(kind, fault, faults.healed(number), topology);
     effect.ifPresent(measured -> recordEffect(healed, measured, probe, faults));
     boolean available = recovered(healed, probe, faults);
+    pauses.filter(_ -> available).ifPresent(each -> judgePauses(each, healed, faults));
     boolean impatient = spec.rounds() == 0 && timing.nextBoolean();
     return available
         && (impatient || ready("after: " + fault.describe(), faults))
         && (!kind.buildsBacklog() || throughputReturns(fault.describe(), faults));
+  }
+
+  private void judgePauses(ProgressMonitor monitor, Healed healed, FaultLog faults) {
+    io.halcyon.checker.report.Fault times = healed.times();
+    monitor.judgePauses(
+        times,
+        Impact.serving(healed.fault(), healed.topology(), cluster.servers()),
+        times.toNanos() - times.fromNanos() >= FaultPlan.LONG_CUT_MIN.toNanos(),
+        faults);
   }
 
   private void recordEffect(Healed healed, String measured, Probe probe, FaultLog faults) {

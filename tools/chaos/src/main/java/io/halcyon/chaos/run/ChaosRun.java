@@ -63,15 +63,13 @@ public final class ChaosRun {
   /// @throws HalcyonException if no router responds at the start
   public ChaosReport run(HistoryChecker checker) throws InterruptedException {
     try (cluster;
-        AdminClient admin = new AdminClient(cluster);
-        ProgressMonitor monitor = monitor(admin)) {
+        AdminClient admin = new AdminClient(cluster)) {
       List<String> bootstrapKills = start();
-      if (monitor != null) {
-        monitor.setUp();
-      }
       Chaos chaos;
       Verification verification;
-      try (LoadBalancer balancer =
+      // Clients close before the cluster, whose addresses then lead off this machine.
+      try (ProgressMonitor monitor = monitor(admin);
+          LoadBalancer balancer =
               loadBalancer(
                   spec.workloads().contains(WorkloadKind.STREAMS), cluster.routerAddresses());
           LoadBalancer postgres =
@@ -84,6 +82,9 @@ public final class ChaosRun {
                   spec.layout(),
                   connectionString(cluster),
                   balancer == null ? null : Endpoints.plain(List.of(balancer.address())))) {
+        if (monitor != null) {
+          monitor.setUp();
+        }
         chaos =
             new Chaos(spec, cluster, admin, Optional.ofNullable(monitor), environment(postgres));
         verification =

@@ -45,6 +45,7 @@ public record ChaosSpec(
     Application application) {
   private static final Duration WINDOW_MIN = Duration.ofSeconds(1);
   private static final Duration WINDOW_MAX = Duration.ofSeconds(10);
+  private static final Duration PARTITION_MAX = Duration.ofMinutes(1);
 
   public ChaosSpec {
     addedNodes = List.copyOf(addedNodes);
@@ -176,6 +177,13 @@ public record ChaosSpec(
   /// Returns how long slow links and starvation last. A run in rounds is meant to be brief.
   Duration slowdown() {
     return rounds > 0 ? FaultPlan.SLOWDOWN_LENGTH.dividedBy(5) : FaultPlan.SLOWDOWN_LENGTH;
+  }
+
+  /// Returns how long a partition that drops packets may last. They stay short in a run in rounds,
+  /// and beside a user's program, which has timeouts of its own.
+  Duration partitionMax() {
+    long nanos = rounds > 0 || !application.isEmpty() ? 0 : traffic.length().toNanos() / 2;
+    return Duration.ofNanos(Math.min(nanos, PARTITION_MAX.toNanos()));
   }
 
   boolean grows() {

@@ -37,7 +37,12 @@ class FaultPlanTest {
     FaultPlan usual = all(7);
     FaultPlan fixed =
         new FaultPlan(
-            7, servers(5), ALL, FaultPlan.SLOWDOWN_LENGTH, Optional.of(Duration.ofSeconds(77)));
+            7,
+            servers(5),
+            ALL,
+            FaultPlan.SLOWDOWN_LENGTH,
+            Duration.ofMinutes(1),
+            Optional.of(Duration.ofSeconds(77)));
 
     for (int i = 0; i < 2 * usual.roundLength(); i++) {
       FaultPlan.Planned planned = fixed.next();
@@ -97,6 +102,21 @@ class FaultPlanTest {
               Partition.between("isolate r1", List.of(ServerId.router(1)), servers(3)),
               Partition.between("isolate r2", List.of(ServerId.router(2)), servers(3)));
     }
+  }
+
+  @Test
+  void somePartitionsAreLongOnlyIfThatIsAllowed() {
+    assertThat(lengths(NemesisKind.ISOLATE, Duration.ZERO)).allMatch(seconds -> seconds < 7);
+    assertThat(lengths(NemesisKind.ISOLATE, Duration.ofMinutes(1)))
+        .anyMatch(seconds -> seconds < 7)
+        .anyMatch(seconds -> seconds > 50)
+        .allMatch(seconds -> seconds <= 60);
+  }
+
+  private static List<Long> lengths(NemesisKind kind, Duration partitionMax) {
+    FaultPlan plan =
+        new FaultPlan(1, servers(3), List.of(kind), Duration.ZERO, partitionMax, Optional.empty());
+    return faults(plan, 100).stream().map(cut -> ((Fault.Cut) cut).length().toSeconds()).toList();
   }
 
   @Test

@@ -61,6 +61,22 @@ class ImpactTest {
   }
 
   @Test
+  void aRouterMustServeIfItReachesEveryPossibleLeaderThroughAtMostOneNode() {
+    assertThat(serving(List.of(router(1)), nodes(2))).containsOnly(router(1), router(2));
+    assertThat(serving(nodes(2), nodes(3))).containsOnly(router(1), router(2));
+    assertThat(serving(nodes(3), SERVERS)).containsOnly(router(1), router(2));
+    assertThat(serving(List.of(router(1)), SERVERS)).containsOnly(router(2));
+    assertThat(serving(nodes(2, 3), SERVERS)).isEmpty();
+    assertThat(Impact.serving(new Fault.CutClients(router(2), LENGTH), TOPOLOGY, SERVERS))
+        .containsOnly(router(1));
+  }
+
+  private static Set<ServerId> serving(List<ServerId> some, List<ServerId> others) {
+    Fault cut = new Fault.Cut(Partition.between("cut", some, others), LENGTH);
+    return Impact.serving(cut, TOPOLOGY, SERVERS);
+  }
+
+  @Test
   void aTransferAffectsTheDataShardsThatMove() {
     assertThat(of(new Fault.Transfer(node(3))).shards()).containsExactly(1);
     assertThat(of(new Fault.Transfer(node(5))).shards()).containsExactly(2);

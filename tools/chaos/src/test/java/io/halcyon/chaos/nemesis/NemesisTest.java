@@ -113,6 +113,19 @@ class NemesisTest {
   }
 
   @Test
+  void aSingleLinkEndsAtALeader() {
+    Nemesis nemesis = new Nemesis(new Recording(directory), Duration.ofMinutes(2));
+    List<ServerId> leaderFirst = List.of(ServerId.node(2), ServerId.router(1), ServerId.node(1));
+
+    Fault aimed = nemesis.aim(new Fault.CutLink(5, leaderFirst, BLINK));
+
+    assertThat(((Fault.Cut) aimed).partition().cut())
+        .containsExactlyInAnyOrder(
+            new Network.Link(ServerId.router(1), ServerId.node(2)),
+            new Network.Link(ServerId.node(2), ServerId.router(1)));
+  }
+
+  @Test
   void aFaultForAFollowerSparesTheLeader() throws InterruptedException {
     assertThat(deeds(new Fault.Silence(Role.FOLLOWER, Means.PAUSE, 0, BLINK)))
         .containsExactly("ready", "pause n1", "resume n1");

@@ -38,7 +38,7 @@ class AbortCheckTest {
             List.of(KILL));
 
     assertThat(check.committed()).isOne();
-    assertThat(new ProgressReport(check, "", List.of()).problems())
+    assertThat(new ProgressReport(check, "", List.of(), List.of()).problems())
         .containsExactly(
             "unexplained abort at 3.00 s to 3.50 s, SQL, a scan: 40001 changed (no fault)");
   }
@@ -116,7 +116,7 @@ class AbortCheckTest {
             List.of());
 
     assertThat(check.unexplained()).hasSize(25);
-    assertThat(new ProgressReport(check, "", List.of()).problems())
+    assertThat(new ProgressReport(check, "", List.of(), List.of()).problems())
         .hasSize(11)
         .endsWith("15 more unexplained aborts are in the report");
   }

@@ -128,7 +128,8 @@ class RecoveryCheckTest {
     var soon = new ProgressReport.Recovery("a pause", true, Duration.ofSeconds(10), "90 %");
 
     assertThat(
-            new ProgressReport(AbortCheck.of(attempts, List.of()), "", List.of(soon, never))
+            new ProgressReport(
+                    AbortCheck.of(attempts, List.of()), "", List.of(soon, never), List.of())
                 .problems())
         .containsExactly("throughput had not returned 60.0 s after a kill: 5 %");
   }

@@ -67,7 +67,8 @@ import picocli.CommandLine.Spec;
       "Exit codes: 0 valid; 1 one of your commands failed, a guarantee was violated, replicas"
           + " differ or could not be"
           + " compared, the cluster or its throughput did not recover in time, an uncontended"
-          + " transaction aborted without a fault to explain it, or the run failed; 3 no "
+          + " transaction aborted without a fault to explain it, commits paused during or after a"
+          + " partition, or the run failed; 3 no "
           + "violation was found but some checks were inconclusive."
     },
     footerHeading = "%nExamples:%n",
@@ -77,6 +78,7 @@ import picocli.CommandLine.Spec;
       "  halcyon chaos --time 10m --nemesis all --workload all --seed 7",
       "  halcyon chaos --nemesis partition --workload bank,register --nodes 5",
       "  halcyon chaos --nemesis isolate-leader,loss --time 90s",
+      "  halcyon chaos --nemesis isolate,link --fault-duration 30s",
       "  halcyon chaos --nemesis power --disks btrfs",
       "  halcyon chaos --shards 1 --grow-to 6 --workload bank,feed",
       "  halcyon chaos --backend local --nemesis kill,pause --report /tmp/chaos"
@@ -122,7 +124,9 @@ public final class ChaosCommand implements Callable<Integer> {
   @Option(
       names = "--fault-duration",
       paramLabel = "TIME",
-      description = "How long each fault lasts, 500ms to 1h (a few seconds, by kind and seed).")
+      description =
+          "How long each fault lasts, 500ms to 1h (by kind and seed: a few seconds, or"
+              + " up to a minute for a partition that drops packets).")
   private @Nullable Duration faultDuration;
 
   @Option(
