@@ -34,12 +34,11 @@ import org.junit.jupiter.api.Test;
 ///
 /// One fault of each basic kind by default; the profile `chaos` goes on with every kind and
 /// workload, and `-Dhalcyon.seed=N` repeats the faults of a run (not how they meet the operations).
-/// What is found, and the servers' data and logs, are in `target/chaos`.
+/// Below the release tier, the clusters and the load are as small as the faults allow. What is
+/// found, and the servers' data and logs, are in `target/chaos`.
 @Tag("chaos")
 class ClusterChaosTest {
   private static final int NODES = 3;
-  private static final int ROUTERS = 2;
-  private static final int SHARDS = 3;
   private static final int LAST_EVENTS = 4;
   private static final int EVENT_CHARS_MAX = 160;
 
@@ -60,34 +59,46 @@ class ClusterChaosTest {
   private final long seed = Seeds.configured().one(1);
   private final long seconds = property("halcyon.chaos.seconds", 0);
 
+  /// All faults that restart servers share this cluster, which has the least load. On btrfs even
+  /// what is written over needs space.
   @Test
-  void promisesAreKeptWhileProcessesDieAndFreeze() throws IOException, InterruptedException {
+  void promisesAreKeptWhileProcessesAndDisksFail() throws IOException, InterruptedException {
     List<NemesisKind> faults =
         new ArrayList<>(List.of(NemesisKind.KILL_NODE, NemesisKind.PAUSE_NODE));
-    if (Tier.configured().compareTo(Tier.ALL) >= 0) {
-      faults.addAll(List.of(NemesisKind.KILL_ROUTER, NemesisKind.KILL_JOINING));
+    if (Tier.configured().compareTo(Tier.ALL) < 0) {
+      run(Backend.LOCAL, faults);
+      return;
     }
-    run(Backend.LOCAL, faults);
+    assertThat(FileSystem.BTRFS.obstacle()).as("what this test needs of the machine").isEmpty();
+    faults.addAll(
+        List.of(
+            NemesisKind.KILL_ROUTER,
+            NemesisKind.KILL_ALL,
+            NemesisKind.KILL_BOOTSTRAP,
+            NemesisKind.KILL_JOINING,
+            NemesisKind.TORN_TAIL,
+            NemesisKind.READ_ERROR,
+            NemesisKind.LOG_READ_ERROR));
+    faults.addAll(ofTier(NemesisKind.FULL_DISK, NemesisKind.POWER_ALL));
+    run(Backend.LOCAL, faults, Optional.of(FileSystem.BTRFS));
   }
 
   @Test
   @Tag("environment")
-  void promisesAreKeptWhileNetworkFilesAndProcessesFail() throws IOException, InterruptedException {
+  void commitsGoOnWhileTheNetworkFails() throws IOException, InterruptedException {
     Optional<String> obstacle = Backend.NETNS.obstacle();
     assertThat(obstacle).as("what this test needs of the machine").isEmpty();
-    run(
-        Backend.NETNS,
-        List.of(
-            NemesisKind.ISOLATE_LEADER,
-            NemesisKind.MAJORITY,
-            NemesisKind.ONE_WAY,
-            NemesisKind.KILL_ALL,
-            NemesisKind.TORN_TAIL,
-            NemesisKind.READ_ERROR,
-            NemesisKind.LOG_READ_ERROR,
-            NemesisKind.KILL_BOOTSTRAP,
-            NemesisKind.SLOW_LINKS,
-            NemesisKind.STARVE_NODE));
+    List<NemesisKind> faults =
+        new ArrayList<>(
+            List.of(
+                NemesisKind.ISOLATE_LEADER,
+                NemesisKind.MAJORITY,
+                NemesisKind.ONE_WAY,
+                NemesisKind.CLIENT_LINK,
+                NemesisKind.SLOW_LINKS,
+                NemesisKind.STARVE_NODE));
+    faults.addAll(ofTier(NemesisKind.ROUTER_LINK, NemesisKind.NODE_LINK));
+    run(Backend.NETNS, faults);
   }
 
   @Test
@@ -96,19 +107,6 @@ class ClusterChaosTest {
     Optional<String> obstacle = ThisBuild.imageObstacle();
     assertThat(obstacle).as("what this test needs of the machine").isEmpty();
     run(Backend.CONTAINERS, ofTier(NemesisKind.POWER_NODE, NemesisKind.ONE_WAY));
-  }
-
-  /// On btrfs even what is written over needs space.
-  @Test
-  @Tag("environment")
-  void promisesAreKeptWhileRealDisksFillAndLoseTheirPower()
-      throws IOException, InterruptedException {
-    Optional<String> obstacle = FileSystem.BTRFS.obstacle();
-    assertThat(obstacle).as("what this test needs of the machine").isEmpty();
-    run(
-        Backend.LOCAL,
-        ofTier(NemesisKind.FULL_DISK, NemesisKind.POWER_ALL),
-        Optional.of(FileSystem.BTRFS));
   }
 
   /// Returns both faults in the release tier, and otherwise the first.
@@ -126,6 +124,8 @@ class ClusterChaosTest {
 
   private void run(Backend backend, List<NemesisKind> brief, Optional<FileSystem> disks)
       throws IOException, InterruptedException {
+    boolean thorough = seconds > 0 || Tier.configured() == Tier.RELEASE;
+    boolean checksProgress = seconds > 0 || brief.contains(NemesisKind.SLOW_LINKS);
     List<NemesisKind> full =
         NemesisKind.named("all").orElseThrow().stream()
             .filter(kind -> backend.losesPackets() || !kind.needsPacketLoss())
@@ -140,7 +140,7 @@ class ClusterChaosTest {
             seed,
             seconds == 0 ? BRIEF : Duration.ofSeconds(seconds),
             3,
-            60,
+            thorough ? 60 : 6,
             200_000,
             Duration.ofSeconds(60));
     ChaosSpec spec =
@@ -151,14 +151,14 @@ class ClusterChaosTest {
                 seconds == 0 ? 1 : 0,
                 Duration.ofMinutes(3),
                 Duration.ofSeconds(1))
-            .withProgressChecks(seconds > 0 || brief.contains(NemesisKind.SLOW_LINKS));
+            .withProgressChecks(checksProgress);
     String image = backend == Backend.CONTAINERS ? ThisBuild.image() : LocalSpec.IMAGE;
     LocalSpec cluster =
         new LocalSpec(
             backend,
             NODES,
-            ROUTERS,
-            SHARDS,
+            thorough || checksProgress ? 2 : 1,
+            thorough ? 3 : 2,
             directory,
             ThisBuild.launch(),
             image,
@@ -183,10 +183,15 @@ class ClusterChaosTest {
           .contains("cut a torn end off the log", "replica replaced")
           .containsPattern("read error: .*\\.sst")
           .containsPattern("read error: .*/log_");
+      assertThat(report.bootstrapKills()).hasSize(5);
     }
     if (brief.contains(NemesisKind.SLOW_LINKS) && seconds == 0) {
       assertThatTheLinksWereSlow(report);
-      assertThat(report.bootstrapKills()).hasSize(5);
+      assertThat(report.progress().orElseThrow().pauses())
+          .as("the clients were cut off from one of two routers")
+          .filteredOn(check -> check.fault().startsWith("cut the clients"))
+          .singleElement()
+          .satisfies(check -> assertThat(check.during()).hasSize(2));
       assertThat(report.progress().orElseThrow().aborts().committed()).isPositive();
       assertThat(report.progress().orElseThrow().recoveries()).hasSize(3);
     }
@@ -253,6 +258,9 @@ class ClusterChaosTest {
         .byKind()
         .forEach(kind -> text.append("  ").append(String.join(", ", kind.cells())).append('\n'));
     report.effects().forEach(effect -> text.append("  ").append(effect).append('\n'));
+    report.progress().stream()
+        .flatMap(progress -> progress.pauses().stream())
+        .forEach(check -> text.append("  ").append(check.describe()).append('\n'));
     report.progressFacts().values().forEach(fact -> text.append("  ").append(fact).append('\n'));
     return text.toString();
   }
