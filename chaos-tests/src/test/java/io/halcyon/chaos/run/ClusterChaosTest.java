@@ -69,7 +69,11 @@ class ClusterChaosTest {
       run(Backend.LOCAL, faults);
       return;
     }
-    assertThat(FileSystem.BTRFS.obstacle()).as("what this test needs of the machine").isEmpty();
+    // In a namespace, a starting server gets its full share of a busy machine.
+    Backend backend = seconds > 0 ? Backend.LOCAL : Backend.NETNS;
+    assertThat(backend.obstacle().or(FileSystem.BTRFS::obstacle))
+        .as("what this test needs of the machine")
+        .isEmpty();
     faults.addAll(
         List.of(
             NemesisKind.KILL_ROUTER,
@@ -80,7 +84,7 @@ class ClusterChaosTest {
             NemesisKind.READ_ERROR,
             NemesisKind.LOG_READ_ERROR));
     faults.addAll(ofTier(NemesisKind.FULL_DISK, NemesisKind.POWER_ALL));
-    run(Backend.LOCAL, faults, Optional.of(FileSystem.BTRFS));
+    run(backend, faults, Optional.of(FileSystem.BTRFS));
   }
 
   @Test
