@@ -40,7 +40,10 @@ import java.util.function.Function;
 /// A node of a [TestCluster]: production replicas of all shards, with their own HLC and floor. It
 /// always holds its leases.
 final class TestNode {
+  private static final long HEARTBEAT_NANOS = 100_000_000;
+
   private final NodeId id;
+  private final List<NodeId> members;
   private final TestNodes all;
   private final HlcClock clock;
   private final FloorKeeper floor;
@@ -52,6 +55,7 @@ final class TestNode {
 
   TestNode(NodeId id, List<NodeId> members, TestNodes all, TestClock time) {
     this.id = id;
+    this.members = members;
     this.all = all;
     this.clock = new HlcClock(time, ClockConfig.DEFAULT, HlcBound.NONE);
     QuorumFloor quorum = new QuorumFloor(id);
@@ -110,12 +114,19 @@ final class TestNode {
   Runnable watch(Replica replica, WatchedKeys keys, long afterTimestamp, WatchSink sink) {
     if (watched.compareAndSet(false, true)) {
       watches.pollOn(all.timer());
+      all.execute(this::keepFloorMoving);
     }
     return all.call(() -> watches.watch(replica, floor, keys, afterTimestamp, sink));
   }
 
-  void exchangeClocks(Collection<NodeId> members) {
-    for (NodeId member : members) {
+  /// Stands in for the heartbeats between nodes, without which an idle watch reports no progress.
+  private void keepFloorMoving() {
+    exchangeClocks(members);
+    all.executeAfter(this::keepFloorMoving, HEARTBEAT_NANOS);
+  }
+
+  void exchangeClocks(Collection<NodeId> asked) {
+    for (NodeId member : asked) {
       TestNode other = all.node((int) member.value());
       if (!member.equals(id) && other.clock.merge(clock.peek())) {
         var _ = floor.onClockReading(member, other.clock.tick());
