@@ -34,20 +34,29 @@ public final class Costs {
   }
 
   private final Router router;
+  private final TestClock clock;
   private final Runnable awaitSteadyState;
 
-  Costs(Router router, Runnable awaitSteadyState) {
+  Costs(Router router, TestClock clock, Runnable awaitSteadyState) {
+    this.clock = clock;
     this.router = router;
     this.awaitSteadyState = awaitSteadyState;
   }
 
-  /// Runs the work once, after [TestRouter#awaitCatalogLease].
+  /// Runs the work once, after [TestRouter#awaitCatalogLease]. The clock stands still meanwhile, so
+  /// no lease expires and no timer adds a request. It runs afterwards.
   public Cost measure(Work work) throws Exception {
-    awaitSteadyState.run();
-    return measureNow(work);
+    clock.pause();
+    try {
+      awaitSteadyState.run();
+      return measureNow(work);
+    } finally {
+      clock.resume();
+    }
   }
 
-  /// Runs the work at once, whether or not the router has a catalog lease.
+  /// Runs the work at once, whether or not the router has a catalog lease. Use it for work that
+  /// waits for time, such as DDL.
   public Cost measureNow(Work work) throws Exception {
     Counter counter = new Counter();
     router.observe(counter);

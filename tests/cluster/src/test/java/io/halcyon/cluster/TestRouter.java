@@ -15,6 +15,7 @@ import io.halcyon.testkit.Jdbc;
 import io.halcyon.testkit.JdbcSession;
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -74,6 +75,11 @@ public final class TestRouter implements AutoCloseable {
     return DriverManager.getConnection(databaseUrl(DEFAULT, options));
   }
 
+  /// Returns a connection for a client that speaks the PostgreSQL protocol itself.
+  public Socket socket() throws IOException {
+    return InMemoryListener.connect(name);
+  }
+
   public JdbcSession session() throws SQLException {
     return new JdbcSession(jdbcUrl(DEFAULT));
   }
@@ -92,7 +98,7 @@ public final class TestRouter implements AutoCloseable {
   }
 
   public Costs costs(String database) {
-    return new Costs(router, () -> awaitCatalogLease(database));
+    return new Costs(router, shared.clock(), () -> awaitCatalogLease(database));
   }
 
   /// Returns when earlier transactions have cleaned up and the database's statements run under a

@@ -30,7 +30,11 @@ public final class PostgresSession implements AutoCloseable {
   }
 
   public PostgresSession(int port, String database) throws IOException {
-    socket = new Socket(InetAddress.getLoopbackAddress(), port);
+    this(new Socket(InetAddress.getLoopbackAddress(), port), database);
+  }
+
+  public PostgresSession(Socket socket, String database) throws IOException {
+    this.socket = socket;
     socket.setTcpNoDelay(true);
     in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
     out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
