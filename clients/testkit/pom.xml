@@ -38,6 +38,7 @@
               <includes>
                 <include>**/ClusterStartListener.class</include><include>META-INF/services/*</include>
                 <include>**/FileSearch.class</include><include>**/Jdbc.class</include><include>**/JdbcSession.class</include><include>**/SharedCluster*.class</include>
+                <include>**/DeadlockedDdl.class</include><include>**/LogLines.class</include><include>**/Moments.class</include><include>**/SqlCaller*.class</include>
               </includes>
             </configuration>
           </execution>

@@ -46,7 +46,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The classes that share clusters follow each other, and the longest, RecordedAnswersIT, starts early. -->
+          <!-- The classes that share clusters follow each other. -->
           <runOrder>reversealphabetical</runOrder>
           <environmentVariables>
             <!-- For the servers that `halcyon cluster` starts, which live for seconds. -->

@@ -30,7 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// `EverythingIT` and `DumpIT` compare all kinds of objects, and `DatabaseCopyIT` adds concurrency.
+/// `EverythingIT` and `DumpIT` compare all kinds of objects, and `BusyDatabaseCopyTest` adds
+/// concurrency.
 @Timeout(120)
 class DatabaseCopyTest {
   private final InMemoryStorage storage = new InMemoryStorage();

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.client.SqlSession;
 import io.halcyon.core.testing.Eventually;
-import io.halcyon.integration.sql.LogLines;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.Jdbc;
+import io.halcyon.testkit.LogLines;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

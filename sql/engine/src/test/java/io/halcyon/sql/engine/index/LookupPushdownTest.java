@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Shards that look rows up give the router's answers, and send it fewer rows. `ShardLookupIT` has
-/// real shards.
+/// Shards that look rows up give the router's answers, and send it fewer rows. `ShardLookupTest`
+/// has real shards.
 class LookupPushdownTest {
   private static final SessionRunner sql = new SessionRunner();
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Which tables are colocated, and that all their keys have one token. `ColocationCostsIT` counts
+/// Which tables are colocated, and that all their keys have one token. `ColocationCostsTest` counts
 /// the requests.
 class ColocationTest {
   private static final long TOKEN =

@@ -12,8 +12,8 @@ import io.halcyon.sql.engine.SessionRunner;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Which statements are jobs, what they mean, and who knows of them. `SchemaJobsIT` has them beside
-/// writers.
+/// Which statements are jobs, what they mean, and who knows of them. `SchemaJobsTest` has them
+/// beside writers.
 class JobsTest {
   private final SessionRunner sql = new SessionRunner();
 

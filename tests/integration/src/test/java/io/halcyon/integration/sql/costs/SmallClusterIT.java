@@ -17,6 +17,7 @@ import io.halcyon.proto.v1.ShardingDecision.Cause;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.Jdbc;
+import io.halcyon.txn.participant.Request;
 import java.io.StringReader;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -101,19 +102,18 @@ class SmallClusterIT {
             isSettled(state(cluster))
                 && Lists.any(state(cluster).getShardsList(), SmallClusterIT::isOnNewNode));
 
-    try (Costs costs = Costs.of(cluster)) {
-      String page = "select id from t where id > 100 order by id limit 20";
-      assertThat(costs.least(() -> assertThat(rows(sql, page)).hasSize(20)).requests()).isOne();
-      Costs.Cost transfer =
-          costs.least(() ->
-              run(
-                  sql,
-                  "begin",
-                  "update t set k = k - 1 where id = 5000",
-                  "update t set k = k + 1 where id = 6000",
-                  "commit"));
-      assertThat(transfer.proposals()).isOne();
-    }
+    String page = "select id from t where id > 100 order by id limit 20";
+    assertThat(TableRequests.of(cluster, () -> assertThat(rows(sql, page)).hasSize(20))).hasSize(1);
+    String[] transfer = {
+      "begin",
+      "update t set k = k - 1 where id = 5000",
+      "update t set k = k + 1 where id = 6000",
+      "commit"
+    };
+    assertThat(TableRequests.of(cluster, () -> run(sql, transfer)))
+        .filteredOn(request -> !(request instanceof Request.Read))
+        .singleElement()
+        .isInstanceOf(Request.CommitOnePhase.class);
   }
 
   private static void scansAreLoad(EmbeddedCluster cluster) {

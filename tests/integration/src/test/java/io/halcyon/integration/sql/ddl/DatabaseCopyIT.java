@@ -13,23 +13,21 @@ import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.Jdbc;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// `CREATE DATABASE … TEMPLATE` beside writers, other copies, splits and the loss of its router.
+/// `CREATE DATABASE … TEMPLATE` beside splits and the loss of its router.
 @Timeout(300)
+@Tag("release")
 class DatabaseCopyIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -108,45 +106,7 @@ class DatabaseCopyIT {
     return rows(bank, query).getFirst();
   }
 
-  private static void transfer(Connection session) throws SQLException {
-    try {
-      run(session, TRANSFER);
-    } catch (SQLException e) {
-      assertThat(e.getSQLState()).isEqualTo("40001");
-    }
-  }
-
   @Test
-  void concurrentCopiesOfADatabaseInUseAreConsistent() throws Exception {
-    AtomicBoolean done = new AtomicBoolean();
-    Future<?> writer =
-        THREADS.submit(() -> {
-          try (Connection session = connect("bank")) {
-            while (!done.get()) {
-              transfer(session);
-            }
-          }
-          return true;
-        });
-    try {
-      Eventually.holds(
-          "transfers", PATIENCE, () -> !rows(bank, "select from log offset 30").isEmpty());
-      List<Future<?>> copies = new ArrayList<>();
-      for (int i = 0; i < 6; i++) {
-        copies.add(copyLater(cluster.routerPostgresAddress(), "worker" + i, 0));
-      }
-      for (int i = 0; i < copies.size(); i++) {
-        copies.get(i).get();
-        assertConsistent("worker" + i);
-      }
-    } finally {
-      done.set(true);
-    }
-    writer.get();
-  }
-
-  @Test
-  @Tag("release")
   void aPausedCopyKeepsItsSnapshotAcrossSplitsDdlAndTheLossOfItsRouter() throws Exception {
     List<String> logged = rows(bank, "select count(*) from log");
     try (Router lost = Router.start(withShortLeases())) {
@@ -171,35 +131,6 @@ class DatabaseCopyIT {
       Jdbc.failsWith("42703", () -> rows(copy, "select note from wide"));
     }
     run(bank, "alter table near set (placement = auto)");
-  }
-
-  @Test
-  void aStatementTimeoutCancelsTheJob() throws Exception {
-    try (Connection session = connect("halcyon")) {
-      run(session, "set job_rows_per_second = 10", "set statement_timeout = '1s'");
-
-      Jdbc.failsWith("57014", () -> run(session, "create database late template bank"));
-    }
-
-    assertThat(
-            rows(bank, "select from halcyon_jobs where target = 'late' and status <> 'canceled'"))
-        .isEmpty();
-    assertThat(rows(bank, "select from pg_database where datname = 'late'")).isEmpty();
-  }
-
-  @Test
-  void aDriverMarksATemplateThroughPgDatabase() throws SQLException {
-    run(bank, "create database marked");
-    try (PreparedStatement mark =
-        bank.prepareStatement("update pg_database set datistemplate = true where datname = ?")) {
-      for (String name : List.of("marked", "missing")) {
-        mark.setString(1, name);
-        mark.addBatch();
-      }
-      assertThat(mark.executeBatch()).containsExactly(1, 0);
-    }
-
-    Jdbc.failsWith("42809", () -> run(bank, "drop database marked"));
   }
 
   private static RouterConfig withShortLeases() {

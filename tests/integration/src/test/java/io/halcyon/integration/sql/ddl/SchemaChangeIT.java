@@ -2,7 +2,6 @@ package io.halcyon.integration.sql.ddl;
 
 import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.router.ListenConfig;
 import io.halcyon.router.Router;
@@ -10,35 +9,50 @@ import io.halcyon.router.RouterConfig;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.Jdbc;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
-/// Tests DDL concurrent with transactions on two routers, each with a catalog lease.
+/// Index builds and table rewrites on real stores, beside writers on two routers.
 ///
 /// Uses one node, because three nodes rebalance their leaders in the first seconds, which loses
 /// metadata locks.
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SchemaChangeIT {
-  private static final String SERIALIZATION_FAILURE = "40001";
+  private static final String TABLE =
+      """
+      create table t as select id, id * 7919 % 10007 as v, repeat(md5(id::text), 15) as s
+        from generate_series(1, 6000) id
+      """;
+
+  private static final String CHECK =
+      """
+      select bt_index_check(indexrelid) from pg_index join pg_class c on c.oid = indrelid
+        where relkind = 'r' and relnamespace = 'public'::regnamespace
+      """;
 
   private static EmbeddedCluster cluster;
   private static Router second;
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Halcyon.cluster(1).shards(3).spreadTables().start();
+    cluster = Halcyon.cluster(1).shards(1).spreadTables().start();
     List<String> contacts =
         cluster.ports().nodes().stream().map(node -> "127.0.0.1:" + node.rpc()).toList();
     second =
@@ -64,61 +78,6 @@ class SchemaChangeIT {
 
   private static String ask(Connection connection, String sql) throws SQLException {
     return Jdbc.rows(connection, sql, " ").getFirst();
-  }
-
-  /// Runs queries until both routers have had time to acquire catalog leases.
-  private static void warm(Connection... connections) throws SQLException {
-    long end = System.nanoTime() + 2_500_000_000L;
-    while (System.nanoTime() < end) {
-      for (Connection connection : connections) {
-        assertThat(ask(connection, "select count(*) from anchor")).isEqualTo("0");
-      }
-    }
-  }
-
-  @Test
-  void aChangeIsSeenAtEveryRouterAtOnce() throws Exception {
-    try (Connection here = first();
-        Connection there = second()) {
-      run(here, "create table anchor (id int primary key)");
-      for (int round = 0; round < 2; round++) {
-        warm(here, there);
-        run(here, "create table made (id int primary key)");
-        run(there, "insert into made values (1)");
-        warm(here, there);
-        run(there, "alter table made add column more text default 'x'");
-        assertThat(ask(here, "select * from made")).isEqualTo("1 x");
-        assertThat(ask(here, "select count(*) from pg_attribute where attname = 'more'"))
-            .isEqualTo("1");
-        warm(here, there);
-        run(there, "drop table made");
-        assertThat(ask(here, "select count(*) from pg_class where relname = 'made'"))
-            .isEqualTo("0");
-        assertThatThrownBy(() -> ask(here, "select * from made"))
-            .hasMessageContaining("relation \"made\" does not exist");
-      }
-      run(here, "drop table anchor");
-    }
-  }
-
-  @Test
-  void anOpenTransactionOutlivesItsLeaseIfTheSchemaStays() throws Exception {
-    try (Connection here = first();
-        Connection there = second()) {
-      run(here, "create table anchor (id int primary key)");
-      run(here, "create table slow (id int primary key)");
-      warm(here, there);
-      here.setAutoCommit(false);
-      run(here, "insert into slow values (1)");
-      CountDownLatch never = new CountDownLatch(1);
-      assertThat(never.await(4, java.util.concurrent.TimeUnit.SECONDS)).isFalse();
-      run(here, "insert into slow values (2)");
-      here.commit();
-      here.setAutoCommit(true);
-      assertThat(ask(there, "select count(*) from slow")).isEqualTo("2");
-      run(here, "drop table slow");
-      run(here, "drop table anchor");
-    }
   }
 
   @Test
@@ -162,39 +121,6 @@ class SchemaChangeIT {
     }
   }
 
-  @Test
-  void aSequenceHasNoGapsAndGrowsWithRealTimeAtAllRouters() throws Exception {
-    try (Connection connection = first()) {
-      run(connection, "create sequence numbers");
-    }
-    AtomicLong greatestGiven = new AtomicLong();
-    Set<Long> given = ConcurrentHashMap.newKeySet();
-    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      List<Future<?>> takers = new ArrayList<>();
-      for (int taker = 0; taker < 12; taker++) {
-        boolean here = taker % 2 == 0;
-        takers.add(
-            threads.submit(() -> {
-              try (Connection connection = here ? first() : second()) {
-                for (int i = 0; i < 25; i++) {
-                  long before = greatestGiven.get();
-                  long value = Long.parseLong(ask(connection, "select nextval('numbers')"));
-                  assertThat(value).isGreaterThan(before);
-                  greatestGiven.accumulateAndGet(value, Math::max);
-                  given.add(value);
-                }
-              }
-              return true;
-            }));
-      }
-      for (Future<?> taker : takers) {
-        taker.get();
-      }
-    }
-    assertThat(given).hasSize(300);
-    assertThat(greatestGiven).hasValue(300);
-  }
-
   /// Writes this writer's own rows until `over` is set, in autocommit mode or in explicit
   /// transactions. No write may fail. Returns the number of writes.
   private static int write(int number, AtomicBoolean over) throws SQLException {
@@ -227,5 +153,89 @@ class SchemaChangeIT {
       }
     }
     return written;
+  }
+
+  /// Stores link the files of index builds and table rewrites. First, because it splits the only
+  /// shard.
+  @Order(1)
+  @Test
+  void noRecordIsCopiedOnOneShardAcrossSplitsOrOnThree() throws Exception {
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      assertLinks(TABLE);
+      assertLinks("alter table t add primary key (id)");
+      assertLinks("create index by_s on t (s)");
+
+      Future<?> splits =
+          threads.submit(() -> List.of(cluster.splitShard(1), cluster.splitShard(1)));
+      do {
+        assertLinks("reindex index by_s");
+      } while (!splits.isDone());
+      splits.get();
+      execute(CHECK + "; drop index by_s");
+
+      for (String statement :
+          List.of(
+              "alter table t drop constraint t_pkey, add primary key (v)",
+              "create index concurrently on t (upper(s)) where id % 4 > 0",
+              "create index on t using gin ((array[id, v, -id, -v, id + v, id - v, id * 2, v * 2]))")) {
+        assertLinks(statement);
+      }
+      execute(
+          "create table p (like t) partition by list (id); create table p1 partition of p default;"
+              + " insert into p1 select * from t");
+      assertLinks("create index on p (s)");
+
+      AtomicBoolean over = new AtomicBoolean();
+      Future<?> writer = threads.submit(() -> reverse(over));
+      try {
+        assertLinks("alter table t add unique (s)");
+      } finally {
+        over.set(true);
+      }
+      writer.get();
+      execute(CHECK + "; drop table t, p");
+    }
+  }
+
+  private static boolean reverse(AtomicBoolean over) throws SQLException {
+    try (Connection connection = Jdbc.connect(cluster);
+        Statement statement = connection.createStatement()) {
+      for (int v = 1; !over.get(); v = v % 10_000 + 1) {
+        statement.execute("update t set s = reverse(s) where v = " + v);
+      }
+    }
+    return true;
+  }
+
+  private static void assertLinks(String sql) throws IOException, SQLException {
+    String files = "halcyon_replica_ingested_bytes_count";
+    double before = sum(files);
+
+    execute(sql);
+
+    assertThat(sum(files)).as(sql).isGreaterThan(before);
+    assertThat(sum("halcyon_storage_ingest_copied")).as(sql).isZero();
+  }
+
+  private static double sum(String metric) throws IOException {
+    URI metrics =
+        URI.create("http://" + cluster.nodes().getFirst().config().httpListen() + "/metrics");
+    try (var page = metrics.toURL().openStream()) {
+      List<String> lines =
+          new String(page.readAllBytes(), StandardCharsets.UTF_8)
+              .lines()
+              .filter(line -> line.startsWith(metric + "{"))
+              .toList();
+      assertThat(lines).as(metric).isNotEmpty();
+      return lines.stream()
+          .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+          .sum();
+    }
+  }
+
+  private static void execute(String sql) throws SQLException {
+    try (Connection connection = Jdbc.connect(cluster)) {
+      Jdbc.run(connection, sql);
+    }
   }
 }

@@ -11,13 +11,14 @@ import io.halcyon.client.FeedEvent;
 import io.halcyon.client.FeedSpec;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.testing.Eventually;
-import io.halcyon.integration.sql.Moments;
 import io.halcyon.proto.v1.TableMove;
 import io.halcyon.router.sql.SpreadConfig;
 import io.halcyon.router.sql.SqlConfig;
+import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.Jdbc;
+import io.halcyon.testkit.Moments;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -437,13 +438,20 @@ class SpreadingIT {
     String sent = "select 0, repeat('x', 100) from generate_series(1, 5000) union all ";
     String calling =
         "select v_of((select count(*)::int from pg_advisory_xact_lock_shared(1))), '' from t";
-    String reading = "select 0, pg_sleep(6)::text union all select v, '' from t";
-    // A query begins without a snapshot only under a catalog lease, which returns soon after DDL.
+    String reading =
+        "select 0, pg_advisory_xact_lock_shared(2)::text union all select v, '' from t";
+
     run(
         sql,
         "create function v_of(i int) returns int language plpgsql as 'begin return (select v from t where id = i); end'",
-        "select pg_advisory_lock(1), pg_sleep(2)",
-        "select pg_sleep(0.5)");
+        "select pg_advisory_lock(1), pg_advisory_lock(2)");
+    // A query begins without a snapshot only under a catalog lease, which returns soon after DDL.
+    var engine = (DistributedSqlEngine) cluster.router().sqlEngine();
+    int id = engine.catalog().requireDatabase(database).id();
+    Eventually.holds(
+        "a catalog lease",
+        PATIENCE,
+        () -> rows(sql, "table small").isEmpty() && engine.hasCatalogLease(id));
     try (Connection second = connect();
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       run(other, "set default_transaction_isolation = 'read committed'");
@@ -451,13 +459,14 @@ class SpreadingIT {
       Future<List<String>> reader = threads.submit(() -> rows(second, sent + reading));
       try {
         String waiting = "select 1 from pg_locks where locktype = 'advisory' and not granted";
-        Eventually.holds("the caller waits", PATIENCE, () -> !rows(sql, waiting).isEmpty());
+        Eventually.holds("both queries wait", PATIENCE, () -> rows(sql, waiting).size() == 2);
         fill(5, 1_000);
         awaitHeldBack();
-      } finally {
         run(sql, "select pg_advisory_unlock(1)");
+        var _ = await("t", TableMove.State.COMPLETE);
+      } finally {
+        run(sql, "select pg_advisory_unlock_all()");
       }
-      var _ = await("t", TableMove.State.COMPLETE);
       assertThat(caller.get()).hasSize(5_004);
       assertThat(reader.get().size()).isIn(5_005, 6_001);
     }

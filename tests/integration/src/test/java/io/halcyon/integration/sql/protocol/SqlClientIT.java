@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -46,8 +47,29 @@ class SqlClientIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Halcyon.cluster(3).shards(3).spreadTables().start();
+    cluster = Halcyon.cluster(1).shards(3).spreadTables().start();
     sql = cluster.client().sql();
+    sql.update("CREATE TABLE gate (n int)");
+  }
+
+  /// Runs work whose statement reads the table `gate`, which stays locked until that statement
+  /// waits.
+  private static void pastGate(Runnable work) {
+    pastGate(work, () -> {});
+  }
+
+  private static void pastGate(Runnable work, Runnable meanwhile) {
+    try (SqlSession holder = sql.open()) {
+      holder.update("BEGIN; LOCK TABLE gate");
+      CompletableFuture<Void> done = CompletableFuture.runAsync(work, Thread::startVirtualThread);
+      Eventually.holds(
+          "the statement to wait",
+          () -> done.isDone() || !sql.query("SELECT FROM pg_locks WHERE NOT granted").isEmpty());
+      assertThat(done).isNotDone();
+      meanwhile.run();
+      holder.update("COMMIT");
+      done.join();
+    }
   }
 
   @AfterAll
@@ -113,8 +135,12 @@ class SqlClientIT {
     sql.update("CREATE TABLE unread (id int PRIMARY KEY)");
     try (SqlSession session = sql.open()) {
       session.execute("INSERT INTO unread VALUES ($1)", 1).close();
-      session.execute("SELECT 1; INSERT INTO unread VALUES (2); SELECT pg_sleep(0.1)").close();
-      var _ = session.execute("WITH w AS (INSERT INTO unread VALUES (3)) SELECT pg_sleep(0.1)");
+      pastGate(
+          () -> session.execute("SELECT 1; INSERT INTO unread VALUES (2); TABLE gate").close());
+      pastGate(() -> {
+        var _ = session.execute("WITH w AS (INSERT INTO unread VALUES (3)) TABLE gate");
+        session.query("SELECT 1");
+      });
       SqlResult duplicate = session.execute("INSERT INTO unread VALUES (1)");
       assertThatThrownBy(duplicate::close).hasMessageContaining("duplicate key");
       session.execute("WITH q AS (SELECT pg_sleep(600)) TABLE q;").close();
@@ -131,23 +157,30 @@ class SqlClientIT {
         """
         CREATE TABLE paid (n int PRIMARY KEY); CREATE SEQUENCE receipts;
         CREATE FUNCTION pay(n int) RETURNS int LANGUAGE plpgsql
-          AS $$ BEGIN PERFORM pg_sleep(0.05); INSERT INTO paid VALUES (n); RETURN n; END $$;
+          AS $$ BEGIN PERFORM FROM gate; INSERT INTO paid VALUES (n); RETURN n; END $$;
         CREATE VIEW paying AS SELECT pay(3)
         """);
     try (SqlSession session = sql.open()) {
-      session.execute("SELECT pay($1)", 1).close();
-      var _ = session.execute("SELECT pay(2)");
-      session.execute("TABLE paying").close();
+      pastGate(() -> session.execute("SELECT pay($1)", 1).close());
+      pastGate(() -> {
+        var _ = session.execute("SELECT pay(2)");
+        session.query("SELECT 1");
+      });
+      pastGate(() -> session.execute("TABLE paying").close());
       session.execute("SELECT nextval('receipts') FROM generate_series(1, 20000)").close();
       assertThat(session.query("SELECT currval('receipts')").getFirst().getLong(0))
           .isEqualTo(20_000);
       failsWith("23505", session.execute("SELECT pay(1)")::close);
       failsWith("42883", session.execute("SELECT pya(1)")::close);
       session.update("BEGIN; INSERT INTO paid VALUES (4)");
-      session.execute("SELECT pay($1)", 5).close();
+      pastGate(() -> session.execute("SELECT pay($1)", 5).close());
       session.update("COMMIT");
-      var _ = session.execute("SELECT pay(6)");
     }
+    pastGate(() -> {
+      try (SqlSession session = sql.open()) {
+        var _ = session.execute("SELECT pay(6)");
+      }
+    });
     assertThat(sql.query("SELECT n FROM paid ORDER BY n"))
         .extracting(row -> row.getInt(0))
         .containsExactly(1, 2, 3, 4, 5, 6);
@@ -523,6 +556,11 @@ class SqlClientIT {
     assertThat(sql.query("TABLE late")).isEmpty();
     String running = "SELECT FROM pg_stat_activity WHERE state = 'active' AND query LIKE $1";
     assertThat(sql.query(running, "%" + sleep)).isEmpty();
-    assertThat(hasty.withoutDeadline().query("SELECT pg_sleep(0.4)")).hasSize(1);
+    // It outlasts a later call's timeout.
+    pastGate(
+        () -> assertThat(hasty.withoutDeadline().query("SELECT count(*) FROM gate")).hasSize(1),
+        () ->
+            assertThat(failureOf(() -> hasty.query(sleep)))
+                .isInstanceOf(Failure.DeadlineExceeded.class));
   }
 }

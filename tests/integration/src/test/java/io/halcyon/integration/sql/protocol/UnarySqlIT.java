@@ -1,15 +1,17 @@
 package io.halcyon.integration.sql.protocol;
 
-import static io.halcyon.integration.sql.protocol.SqlCaller.batch;
-import static io.halcyon.integration.sql.protocol.SqlCaller.detail;
-import static io.halcyon.integration.sql.protocol.SqlCaller.request;
-import static io.halcyon.integration.sql.protocol.SqlCaller.sqlValues;
-import static io.halcyon.integration.sql.protocol.SqlCaller.statement;
+import static io.halcyon.testkit.SqlCaller.batch;
+import static io.halcyon.testkit.SqlCaller.detail;
+import static io.halcyon.testkit.SqlCaller.request;
+import static io.halcyon.testkit.SqlCaller.sqlValues;
+import static io.halcyon.testkit.SqlCaller.statement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Status;
 import io.grpc.stub.BlockingClientCall;
+import io.halcyon.client.SqlListener;
+import io.halcyon.client.SqlSession;
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.proto.v1.RequestId;
 import io.halcyon.proto.v1.SqlExecute;
@@ -24,6 +26,7 @@ import io.halcyon.rpc.tls.PemFiles;
 import io.halcyon.rpc.tls.Tls;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.SqlCaller;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -281,7 +284,8 @@ class UnarySqlIT {
         "CREATE TABLE secrets (k int)",
         "CREATE DATABASE shop");
     try (SqlCaller clerk = login("clerk", "secret");
-        SqlCaller stranger = login("clerk", "guess")) {
+        SqlCaller stranger = login("clerk", "guess");
+        SqlSession gate = cluster.client().sql().open()) {
       assertThatThrownBy(() -> stranger.run("SELECT 1")).hasMessageStartingWith("UNAUTHENTICATED");
       assertThat(clerk.value(request("SELECT current_user").setUser("halcyon"))).isEqualTo("clerk");
       assertThat(clerk.fails("42501", request("TABLE secrets")).getStatus().getCode())
@@ -298,8 +302,10 @@ class UnarySqlIT {
       admin.fails("3D000", inShop);
 
       String sessions = "SELECT count(*) FROM pg_stat_activity WHERE usename = 'clerk'";
+      gate.query("SELECT pg_advisory_lock(1)");
       var first =
-          SqlGrpc.newFutureStub(clerk.channel()).execute(request("SELECT pg_sleep(600)").build());
+          SqlGrpc.newFutureStub(clerk.channel())
+              .execute(request("SELECT pg_advisory_lock(1)").build());
       Eventually.isEqualTo("the clerk's sessions", () -> admin.value(sessions), "1");
       clerk.fails("53300", request("SELECT 1"));
       first.cancel(true);
@@ -337,8 +343,12 @@ class UnarySqlIT {
     assertThat(stream.read().getNotification().getPayload()).isEqualTo("idle");
 
     assertThat(exchange(stream, execute(3, "BEGIN; NOTIFY news, 'own'"))).isEmpty();
-    admin.run("NOTIFY news, 'other'");
-    assertThat(exchange(stream, execute(4, "SELECT pg_sleep(0.2)"))).isEmpty();
+    // Once another session of this router has heard it, it has reached the router.
+    try (SqlListener witness = cluster.client().sql().listen("news")) {
+      admin.run("NOTIFY news, 'other'");
+      assertThat(witness.next()).isPresent();
+    }
+    assertThat(exchange(stream, execute(4, "SELECT 1"))).isEmpty();
     List<String> heard = exchange(stream, execute(5, "COMMIT"));
     while (heard.size() < 2) {
       heard.add(stream.read().getNotification().getPayload());

@@ -11,10 +11,9 @@ import static io.halcyon.integration.sql.protocol.RawSession.query;
 import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.core.testing.SeededTest;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
-import io.halcyon.testkit.Jdbc;
+import io.halcyon.testkit.SharedCluster;
 import java.io.IOException;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +22,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -32,10 +30,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.PGResultSetMetaData;
@@ -47,24 +44,14 @@ class WireProtocolIT {
   private static final int DAMAGED_SESSIONS = 400;
   private static final int VALUES_OF_EACH_TYPE = 60;
 
-  private static EmbeddedCluster cluster;
-
-  @BeforeAll
-  static void start() throws Exception {
-    cluster = Halcyon.cluster(1).readyWithin(Duration.ofMinutes(5)).start();
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
 
   private static RawSession raw() throws IOException {
-    return new RawSession(cluster.routerPostgresAddress());
+    return new RawSession(CLUSTER.routerPostgresAddress(), "database", CLUSTER.database());
   }
 
   private static Connection connect() throws SQLException {
-    return Jdbc.connect(cluster, "prepareThreshold=-1");
+    return CLUSTER.connect("prepareThreshold=-1");
   }
 
   /// Only an autocommit statement builds the index of a large table as a job.
@@ -216,7 +203,7 @@ class WireProtocolIT {
   @CsvSource({"0, true", "off, true", "No, true", "false, true", "1, false", "database, true"})
   void onlyPhysicalReplicationIsRefused(String value, boolean served) throws IOException {
     try (RawSession session =
-        new RawSession(cluster.routerPostgresAddress(), "replication", value)) {
+        new RawSession(CLUSTER.routerPostgresAddress(), "replication", value)) {
       assertThat(session.lastError().contains("C0A000")).isEqualTo(!served);
       if (served) {
         assertThat(session.ask(query("select 1"))).contains("D 1");
@@ -462,7 +449,11 @@ class WireProtocolIT {
       try (RawSession session = raw()) {
         session.ask(query("begin"));
         List<String> before = session.ask(query("select now()"));
-        session.ask(query("select pg_sleep(0.02)"));
+        List<String> yes = session.ask(query("select true as later"));
+        Eventually.isEqualTo(
+            "a later time",
+            () -> session.ask(query("select clock_timestamp() > now() + interval '1ms' as later")),
+            yes);
         session.ask(query(next));
         assertThat(session.ask(query("select now()"))).as(next).isNotEqualTo(before);
       }

@@ -2,13 +2,13 @@ package io.halcyon.integration.sql.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.integration.sql.LogLines;
 import io.halcyon.router.activity.StatementLog;
 import io.halcyon.router.console.ConsoleConfig;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.Jdbc;
 import io.halcyon.testkit.JdbcSession;
+import io.halcyon.testkit.LogLines;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.time.Duration;
