@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
 
 /// A timeout hits a statement wherever it is: reading, waiting for a lock, committing over several
 /// shards. What the client is told is what has happened.
@@ -121,17 +122,20 @@ class CancelsAtAnyMomentTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3})
   void whileWaitingForALock(int shape) throws Exception {
+    Duration timeout = Duration.ofSeconds(10);
     try (Connection connection = CLUSTER.connect();
         Connection holder = CLUSTER.connect()) {
       run(holder, "begin", "select from counter where id = 0 for update");
-      run(connection, "set statement_timeout = " + TIMEOUT.toMillis());
+      run(connection, "set statement_timeout = " + timeout.toMillis());
       Future<Boolean> change = threads.submit(() -> change(connection, shape, 0));
+      CLUSTER.router().awaitBlocked(connection.unwrap(PGConnection.class).getBackendPID());
       Eventually.holds(
           "the timeout",
           () -> {
             CLUSTER.clock().advance(TIMEOUT);
             return change.isDone();
           });
+      assertThat(change.get()).isFalse();
       assertThat(cancelled).hasValue(1);
       run(holder, "commit");
       run(connection, "reset statement_timeout");
