@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /// Counts what the statements of one SQL session at a time ask of shards. The router's background
-/// work, heartbeats and the cleanup after a commit are left out.
+/// work, heartbeats and the cleanup after a commit are left out, and so is a [DirectSession].
 public final class Costs {
   @FunctionalInterface
   public interface Work {

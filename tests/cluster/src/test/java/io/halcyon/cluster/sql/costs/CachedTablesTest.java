@@ -6,7 +6,6 @@ import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.cluster.Costs;
-import io.halcyon.cluster.DirectSession;
 import io.halcyon.cluster.TestCluster;
 import io.halcyon.cluster.TestRouter;
 import io.halcyon.core.testing.Eventually;
@@ -98,10 +97,12 @@ class CachedTablesTest {
 
   /// The router loads the table in the background, once it has a catalog lease.
   private static void awaitCache() throws Exception {
-    try (DirectSession probe = CLUSTER.directSession()) {
+    try (Connection probe = CLUSTER.connect()) {
       String query = "select from s%d.item where id = 1".formatted(schemas);
       Eventually.holds(
-          "the loaded table", PATIENCE, () -> costs.measure(() -> probe.ok(query)).requests() == 0);
+          "the loaded table",
+          PATIENCE,
+          () -> costs.measure(() -> run(probe, query)).requests() == 0);
     }
   }
 

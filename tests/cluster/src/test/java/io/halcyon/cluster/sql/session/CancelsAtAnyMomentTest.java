@@ -136,7 +136,8 @@ class CancelsAtAnyMomentTest {
             return change.isDone();
           });
       assertThat(change.get()).isFalse();
-      assertThat(cancelled).hasValue(1);
+      // A cancel during a lock wait ends the transaction, so its savepoint is of no use (40001).
+      assertThat(cancelled).hasValue(shape == SHAPES - 1 ? 0 : 1);
       run(holder, "commit");
       run(connection, "reset statement_timeout");
       assertThat(change(connection, shape, 0)).isTrue();
