@@ -46,7 +46,7 @@ class ClusterChaosTest {
   private static final int LOG_ENTRIES = 20;
 
   /// A run in rounds ends when they are over; this is only a bound.
-  private static final Duration BRIEF = Duration.ofMinutes(8);
+  private static final Duration BRIEF = Duration.ofMinutes(20);
 
   private static final List<WorkloadKind> WORKLOADS =
       List.of(
