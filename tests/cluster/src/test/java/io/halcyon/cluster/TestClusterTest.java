@@ -110,7 +110,13 @@ class TestClusterTest {
       CLUSTER.router().awaitBlocked(waiter.processId());
       CLUSTER.clock().advance(Duration.ofSeconds(2));
       assertThat(waiting).isNotDone();
-      CLUSTER.clock().advance(Duration.ofSeconds(4));
+      // The session's thread renews its wait, and `advance` does not wait for that thread.
+      Eventually.holds(
+          "the timeout",
+          () -> {
+            CLUSTER.clock().advance(Duration.ofSeconds(1));
+            return waiting.isDone();
+          });
       assertThat(waiting.get()).isEqualTo("!55P03");
     }
     first.ok("COMMIT");
