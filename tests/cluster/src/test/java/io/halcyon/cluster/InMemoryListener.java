@@ -28,7 +28,7 @@ final class InMemoryListener extends ServerSocket {
     return listener;
   }
 
-  static Socket connect(String name) throws SocketException {
+  static InMemorySocket connect(String name) throws SocketException {
     InMemoryListener listener = OPEN.get(name);
     if (listener == null) {
       throw new ConnectException(name + " has stopped");
@@ -36,7 +36,7 @@ final class InMemoryListener extends ServerSocket {
     return listener.connect();
   }
 
-  private synchronized Socket connect() throws SocketException {
+  private synchronized InMemorySocket connect() throws SocketException {
     Pipe toServer = new Pipe();
     Pipe toClient = new Pipe();
     backlog.add(new InMemorySocket(toServer, toClient));

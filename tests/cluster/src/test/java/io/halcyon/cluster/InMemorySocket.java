@@ -11,6 +11,7 @@ import java.net.SocketException;
 import java.net.SocketImpl;
 import java.net.SocketOption;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /// One end of a connection within this JVM. It is connected from the start, and ignores TCP's
 /// options.
@@ -23,6 +24,7 @@ final class InMemorySocket extends Socket {
   private final Pipe out;
   private volatile int timeoutMillis;
   private volatile boolean closed;
+  private volatile UnaryOperator<OutputStream> outputFilter = UnaryOperator.identity();
 
   InMemorySocket(Pipe in, Pipe out) throws SocketException {
     super((SocketImpl) null);
@@ -55,8 +57,16 @@ final class InMemorySocket extends Socket {
     };
   }
 
+  void filterOutput(UnaryOperator<OutputStream> filter) {
+    outputFilter = filter;
+  }
+
   @Override
   public OutputStream getOutputStream() {
+    return outputFilter.apply(unfilteredOutput());
+  }
+
+  private OutputStream unfilteredOutput() {
     return new OutputStream() {
       @Override
       public void write(int value) throws IOException {

@@ -1,12 +1,13 @@
 package io.halcyon.cluster;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import javax.net.SocketFactory;
 
 /// Connects pgjdbc to a [TestRouter]. The driver creates it from the router's JDBC URL.
-public final class InMemorySocketFactory extends SocketFactory {
+public class InMemorySocketFactory extends SocketFactory {
   private final String listener;
 
   public InMemorySocketFactory(String listener) {
@@ -15,7 +16,14 @@ public final class InMemorySocketFactory extends SocketFactory {
 
   @Override
   public Socket createSocket() throws IOException {
-    return InMemoryListener.connect(listener);
+    InMemorySocket socket = InMemoryListener.connect(listener);
+    socket.filterOutput(this::filter);
+    return socket;
+  }
+
+  /// Returns the stream to which the driver writes.
+  protected OutputStream filter(OutputStream socket) {
+    return socket;
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.halcyon.core.wire.OpRequest;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txnwire.TenantTag;
 import io.halcyon.txnwire.TxnCodec;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -34,6 +35,14 @@ public record ShardCall(int router, int node, OpRequest operation) {
               > 0;
       case GET, PUT, DELETE, BOUND_WRITE, FOLLOWER_READ -> false;
     };
+  }
+
+  /// Returns whether its keys or values contain an ASCII text.
+  public boolean mentions(String text) {
+    OpRequest call = payload();
+    return new String(
+            call.buffer(), call.bodyOffset(), call.bodyLength(), StandardCharsets.ISO_8859_1)
+        .contains(text);
   }
 
   /// Matches the SQL sessions' requests of a type.

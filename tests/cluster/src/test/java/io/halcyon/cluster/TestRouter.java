@@ -1,6 +1,9 @@
 package io.halcyon.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.grpc.ManagedChannel;
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.router.Router;
 import io.halcyon.router.RouterConfig;
@@ -22,6 +25,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -44,13 +48,16 @@ public final class TestRouter implements AutoCloseable {
   private final Shared shared;
   private final String name;
   private final Router router;
+  private volatile long offsetMicros;
 
   TestRouter(Shared shared, int number, RouterConfig config) throws IOException {
     this.shared = shared;
     this.name = shared.name() + "-router-" + number;
     this.router =
         Router.startIn(
-            config, shared.clock(), new Environment(shared, number, InMemoryListener.open(name)));
+            config,
+            new OffsetClock(),
+            new Environment(shared, number, InMemoryListener.open(name)));
   }
 
   /// Returns the router itself.
@@ -121,22 +128,53 @@ public final class TestRouter implements AutoCloseable {
   /// Returns when a session of any router waits for a lock, as `pg_stat_activity` shows it. It
   /// advances the clock, because a router learns of a wait only after a moment.
   public void awaitBlocked(int processId) {
+    awaitBlocked("pid = " + processId, () -> {});
+  }
+
+  /// Returns when any session waits for a lock, and fails if the statement ends before.
+  public void awaitBlocked(Future<?> statement) {
+    awaitBlocked("true", () -> assertThat(statement).as("a statement that must wait").isNotDone());
+  }
+
+  private void awaitBlocked(String session, Runnable check) {
+    String blocked = "SELECT FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND " + session;
     try (DirectSession observer = directSession()) {
       Eventually.holds(
-          "session " + processId + " to block",
+          "a session to block: " + session,
           () -> {
+            check.run();
             shared.clock().advance(Duration.ofMillis(20));
-            return observer
-                .run("SELECT wait_event_type FROM pg_stat_activity WHERE pid = " + processId)
-                .equals("Lock");
+            return !observer.query(blocked).isEmpty();
           });
     }
+  }
+
+  /// Sets the router's wall clock ahead of the cluster's, or behind it.
+  public void offsetClock(Duration offset) {
+    offsetMicros = offset.toNanos() / 1_000;
   }
 
   /// Stops the router, and ends its sessions.
   @Override
   public void close() {
     router.close();
+  }
+
+  private final class OffsetClock implements PhysicalClock {
+    @Override
+    public long millis() {
+      return wallMicros() / 1_000;
+    }
+
+    @Override
+    public long wallMicros() {
+      return shared.clock().wallMicros() + offsetMicros;
+    }
+
+    @Override
+    public long monotonicNanos() {
+      return shared.clock().monotonicNanos();
+    }
   }
 
   private static final class Environment implements RouterEnvironment, EventLoops.Substitutes {

@@ -24,6 +24,7 @@
 /// | change a leader | `moveLeader` keeps the locks, `failOver` loses them |
 /// | count | `costs().measure`; `network().record` also sees scans, retries and bytes |
 /// | reach a timeout | `clock().advance`, `jump`, `pause` |
+/// | skew a router's clock | `router().offsetClock` |
 /// | run the routers' periodic work | `startBackgroundWork()` |
 ///
 /// `startWaiting` asks `pg_blocking_pids`, which misses a lone `UPDATE` that waits in its commit;
@@ -34,8 +35,8 @@
 /// those leases, and a statement that waits for time hangs while the clock is paused.
 ///
 /// It has two fixed nodes and no system shard, so no splits, token moves, tablespaces, restarts of
-/// nodes, node reports, replication slots or backups. It has no TLS, HTTP or clock skew. Nodes
-/// never collect garbage, expire keys or sweep intents, and logs stay in memory.
+/// nodes, node reports, replication slots or backups. It has no TLS or HTTP. Nodes never collect
+/// garbage, expire keys or sweep intents, and logs stay in memory.
 @NullMarked
 package io.halcyon.cluster;
 
