@@ -26,7 +26,7 @@ while [ $# -gt 0 ]; do
     --triggers) test=TriggeredChangesTest; shift ;;
     --guards) test=GuardsTest; shift ;;
     --privileges) test=PrivilegedStatementsTest; shift ;;
-    --interleavings) module=tests/integration test=InterleavingsIT; shift ;;
+    --interleavings) module=tests/cluster test=InterleavingsTest; shift ;;
     --record) flags+=(-Dhalcyon.differential.record=true -Dhalcyon.differential.queries=0); shift ;;
     *) sed -n '2,15s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
   esac

@@ -1,4 +1,4 @@
-package io.halcyon.integration.sql.txn;
+package io.halcyon.cluster.sql.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,45 +6,36 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
+import io.halcyon.cluster.TestCluster;
 import java.io.InputStream;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that transactions that contend for a row wait for each other, as in PostgreSQL, instead of
 /// failing.
-@Tag("smoke")
 @Timeout(120)
-class RowLocksIT {
-  private static EmbeddedCluster cluster;
+class RowLocksTest {
+  @RegisterExtension
+  static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables().withGrpc();
+
   private static SqlClient sql;
   private final ExecutorService others = Executors.newCachedThreadPool();
 
   @BeforeAll
-  static void start() throws Exception {
-    cluster =
-        Halcyon.cluster(3).shards(3).spreadTables().readyWithin(Duration.ofMinutes(5)).start();
-    sql = cluster.client().sql();
+  static void createTables() {
+    sql = CLUSTER.sql();
     sql.update("CREATE TABLE counters (id int PRIMARY KEY, n int NOT NULL)");
     sql.update("INSERT INTO counters SELECT i, 0 FROM generate_series(1, 20) i");
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   private static int n(int id) {
@@ -62,6 +53,7 @@ class RowLocksIT {
       second.query("SELECT n FROM counters WHERE id = 2");
       Future<Long> waiting =
           others.submit(() -> second.update("UPDATE counters SET n = n + 10 WHERE id = 1"));
+      CLUSTER.router().awaitBlocked(waiting);
       first.update("COMMIT");
       assertThat(waiting.get()).isEqualTo(1);
       second.update("COMMIT");
@@ -92,7 +84,7 @@ class RowLocksIT {
       first.update("BEGIN; SELECT * FROM indexed WHERE id = 1 FOR SHARE");
       second.update("BEGIN ISOLATION LEVEL READ COMMITTED");
       Future<Long> waiting = others.submit(() -> second.update(doubling));
-      awaitQueueAt("indexed WHERE id = 1");
+      CLUSTER.router().awaitBlocked(waiting);
       first.update("UPDATE indexed SET n = 11 WHERE id = 1; COMMIT");
       assertThat(waiting.get()).isEqualTo(1);
       second.update("COMMIT");
@@ -178,7 +170,7 @@ class RowLocksIT {
       // The search takes the statement's snapshot before the wait.
       Future<Long> removed =
           others.submit(() -> remover.update("DELETE FROM parent WHERE name = 'one'"));
-      awaitQueueAt("parent WHERE id = 1");
+      CLUSTER.router().awaitBlocked(removed);
       inserter.update("COMMIT");
       assertThat(removed.get()).isEqualTo(1);
       remover.update("COMMIT");
@@ -205,6 +197,7 @@ class RowLocksIT {
       second.update(begin);
       first.update("SET LOCAL lock_timeout = 5000; " + take);
       Future<Long> waiting = others.submit(() -> second.update(take));
+      CLUSTER.router().awaitBlocked(waiting);
       first.update("COMMIT");
       assertThat(waiting.get()).isEqualTo(1);
       second.update("COMMIT");
@@ -233,19 +226,6 @@ class RowLocksIT {
         .isZero();
   }
 
-  /// Returns once a transaction waits for a share-locked row. New share locks are refused from then
-  /// on.
-  private static void awaitQueueAt(String row) {
-    while (true) {
-      try {
-        sql.query("SELECT * FROM " + row + " FOR SHARE NOWAIT");
-      } catch (SqlException e) {
-        assertThat(e.sqlState()).isEqualTo("55P03");
-        return;
-      }
-    }
-  }
-
   @Test
   void forUpdateReadsWhatTheOneBeforeItHasWritten() throws Exception {
     try (SqlSession first = sql.open();
@@ -256,6 +236,7 @@ class RowLocksIT {
       Future<Integer> waiting =
           others.submit(() ->
               second.query("SELECT n FROM counters WHERE id = 3 FOR UPDATE").getFirst().getInt(0));
+      CLUSTER.router().awaitBlocked(waiting);
       first.update("COMMIT");
       assertThat(waiting.get()).isEqualTo(7);
       second.update("COMMIT");
@@ -271,6 +252,7 @@ class RowLocksIT {
       second.update("BEGIN");
       Future<Long> waiting =
           others.submit(() -> second.update("DELETE FROM counters WHERE id = 4 AND n >= 0"));
+      CLUSTER.router().awaitBlocked(waiting);
       first.update("COMMIT");
       assertThat(waiting.get()).isZero();
       second.update("COMMIT");
@@ -288,6 +270,7 @@ class RowLocksIT {
       second.update("UPDATE counters SET n = 2 WHERE id = 6");
       Future<Optional<SqlException>> one =
           others.submit(() -> lost(first, "UPDATE counters SET n = 1 WHERE id = 6"));
+      CLUSTER.router().awaitBlocked(one);
       Future<Optional<SqlException>> two =
           others.submit(() -> lost(second, "UPDATE counters SET n = 2 WHERE id = 5"));
       List<SqlException> lost = new ArrayList<>();

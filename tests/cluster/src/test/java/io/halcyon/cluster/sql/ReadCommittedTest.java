@@ -1,18 +1,13 @@
-package io.halcyon.integration.sql;
+package io.halcyon.cluster.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.ManagedChannel;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
-import io.halcyon.core.testing.Eventually;
-import io.halcyon.proto.v1.ListTransactionsRequest;
-import io.halcyon.proto.v1.TransactionsGrpc;
-import io.halcyon.testkit.SharedCluster;
+import io.halcyon.cluster.Gate;
+import io.halcyon.cluster.TestCluster;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -20,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -27,9 +23,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a statement of `READ COMMITTED` goes on from when it has waited for another transaction.
+@Tag("slow")
 @Timeout(120)
-class ReadCommittedIT {
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3).spreadTables();
+class ReadCommittedTest {
+  @RegisterExtension
+  static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables().withGrpc();
 
   private static SqlClient sql;
   private final ExecutorService others = Executors.newCachedThreadPool();
@@ -54,36 +52,13 @@ class ReadCommittedIT {
       before.forEach(first::update);
       second.update("BEGIN ISOLATION LEVEL READ COMMITTED");
       Future<T> waiting = others.submit(() -> statement.apply(second));
-      awaitWaiting(waiting);
+      CLUSTER.router().awaitBlocked(waiting);
       first.update("COMMIT");
       T result = waiting.get();
       second.update("COMMIT");
       return result;
     } catch (ExecutionException e) {
       throw e.getCause() instanceof SqlException refused ? refused : e;
-    }
-  }
-
-  /// Returns when a statement waits for another transaction.
-  private static void awaitWaiting(Future<?> statement) {
-    ManagedChannel channel =
-        Grpc.newChannelBuilder(CLUSTER.routerAddress(), InsecureChannelCredentials.create())
-            .build();
-    try {
-      var stub = TransactionsGrpc.newBlockingStub(channel);
-      ListTransactionsRequest waiting =
-          ListTransactionsRequest.newBuilder().setOnlyBlockedOrBlocking(true).build();
-      Eventually.holds(
-          "a transaction that waits",
-          () -> {
-            if (stub.listTransactions(waiting).getTransactionsCount() > 0) {
-              return true;
-            }
-            assertThat(statement).as("a statement that must wait").isNotDone();
-            return false;
-          });
-    } finally {
-      channel.shutdownNow();
     }
   }
 
@@ -149,7 +124,7 @@ class ReadCommittedIT {
       second.update("SET default_transaction_isolation = 'read committed'");
       Future<Long> waiting =
           others.submit(() -> second.update("UPDATE taken SET n = n + 10 WHERE id = " + id));
-      awaitWaiting(waiting);
+      CLUSTER.router().awaitBlocked(waiting);
       first.update("COMMIT");
       waiting.get();
     }
@@ -171,7 +146,7 @@ class ReadCommittedIT {
                   INSERT INTO wide SELECT i, i FROM generate_series(1, 1010) i ON CONFLICT (id) DO UPDATE SET n = excluded.n;
                   COMMIT
                   """));
-      awaitWaiting(waiting);
+      CLUSTER.router().awaitBlocked(waiting);
       first.update("COMMIT");
       waiting.get();
     }
@@ -306,10 +281,11 @@ class ReadCommittedIT {
     sql.update(
         """
         CREATE TABLE seats (id int PRIMARY KEY, hall int);
+        CREATE TABLE turnstile (name text PRIMARY KEY);
         CREATE INDEX ON seats (hall);
         INSERT INTO seats VALUES (1, 1);
         CREATE FUNCTION one_seat() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
-          PERFORM pg_sleep(1);
+          PERFORM FROM turnstile WHERE name = 'held here';
           ASSERT (SELECT count(*) FROM seats WHERE hall IN (7, 8)) = 1;
           RETURN NULL;
         END $$;
@@ -317,9 +293,12 @@ class ReadCommittedIT {
         """);
     try (SqlSession first = sql.open()) {
       first.update("SET default_transaction_isolation = 'read committed'");
-      Future<Long> checked = others.submit(() -> first.update("UPDATE seats SET hall = 8"));
-      sql.query("SELECT 1 FROM pg_sleep(0.4)");
-      sql.update("UPDATE seats SET hall = 7");
+      Future<Long> checked;
+      try (Gate gate = CLUSTER.network().holdRequests(call -> call.mentions("held here"))) {
+        checked = others.submit(() -> first.update("UPDATE seats SET hall = 8"));
+        var _ = gate.next();
+        sql.update("SET LOCAL lock_timeout = '20s'; UPDATE seats SET hall = 7");
+      }
       assertThat(checked.get()).isOne();
     }
   }

@@ -1,9 +1,9 @@
-package io.halcyon.integration.sql.txn;
+package io.halcyon.cluster.sql.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.testkit.JdbcSession;
-import io.halcyon.testkit.SharedCluster;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -19,8 +20,9 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Autocommit statements of many sessions on one row all succeed, in a few attempts each.
+@Tag("slow")
 @Timeout(180)
-class AutocommitContentionIT {
+class AutocommitContentionTest {
   private static final int SESSIONS = 16;
   private static final int ROUNDS = 2;
   private static final int RETRIES_EACH_MAX = 4;
@@ -41,11 +43,11 @@ class AutocommitContentionIT {
               + " SELECT repeat('x', 100) FROM c, generate_series(1, 3000)",
           "DO $$ BEGIN UPDATE tally SET n = n + 1 WHERE name = 'hot'; END $$");
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
+  @RegisterExtension static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables();
 
   @BeforeAll
   static void createTables() throws SQLException {
-    try (JdbcSession session = connect()) {
+    try (JdbcSession session = CLUSTER.session()) {
       session.ok(
           """
           CREATE TABLE kinds (id int PRIMARY KEY);
@@ -56,10 +58,6 @@ class AutocommitContentionIT {
           INSERT INTO tally VALUES (1, 'hot', 1, 0), (2, 'cold', 2, 0)
           """);
     }
-  }
-
-  private static JdbcSession connect() throws SQLException {
-    return new JdbcSession(CLUSTER.jdbcUrl("halcyon"));
   }
 
   static Stream<Arguments> increments() {
@@ -80,7 +78,7 @@ class AutocommitContentionIT {
 
   private static void increment(int sessions, String level, String increment) throws Exception {
     long statements = (long) sessions * ROUNDS;
-    try (JdbcSession observer = connect()) {
+    try (JdbcSession observer = CLUSTER.session()) {
       observer.ok("UPDATE tally SET n = 0");
       long retries = retries(observer);
       runInSessions(sessions, level, increment);
@@ -93,7 +91,7 @@ class AutocommitContentionIT {
   @Test
   void statementsThatScanWhatTheOthersInsertAllSucceed() throws Exception {
     runInSessions(SESSIONS, "serializable", "INSERT INTO tickets SELECT count(*) FROM tickets");
-    try (JdbcSession observer = connect()) {
+    try (JdbcSession observer = CLUSTER.session()) {
       assertThat(observer.run("SELECT count(*), max(n) + 1 FROM tickets"))
           .isEqualTo(SESSIONS * ROUNDS + "|" + SESSIONS * ROUNDS);
     }
@@ -112,7 +110,7 @@ class AutocommitContentionIT {
       for (int i = 0; i < sessions; i++) {
         all.add(
             threads.submit(() -> {
-              try (JdbcSession session = connect()) {
+              try (JdbcSession session = CLUSTER.session()) {
                 session.ok("SET default_transaction_isolation = '" + level + "'");
                 for (int round = 0; round < ROUNDS; round++) {
                   session.ok(statement);

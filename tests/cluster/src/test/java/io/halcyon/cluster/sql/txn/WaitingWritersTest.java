@@ -1,15 +1,16 @@
-package io.halcyon.integration.sql.txn;
+package io.halcyon.cluster.sql.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.testkit.JdbcSession;
-import io.halcyon.testkit.SharedCluster;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -21,21 +22,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Two transactions that want the same unique key, and `READ COMMITTED` transactions beside other
 /// writers.
+@Tag("slow")
 @Timeout(120)
-class WaitingWritersIT {
+class WaitingWritersTest {
   private static final String READ_COMMITTED = "BEGIN ISOLATION LEVEL READ COMMITTED; ";
   private static final String REPEATABLE_READ = "BEGIN ISOLATION LEVEL REPEATABLE READ; ";
   private static final String SERIALIZABLE = "BEGIN ISOLATION LEVEL SERIALIZABLE; ";
   private static final String SNAPSHOT = "TABLE unrelated";
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
+  @RegisterExtension static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables();
 
   private JdbcSession first;
   private JdbcSession second;
 
   @BeforeAll
   static void createTables() throws SQLException {
-    try (JdbcSession session = new JdbcSession(CLUSTER.jdbcUrl("halcyon"))) {
+    try (JdbcSession session = CLUSTER.session()) {
       session.ok(
           """
           CREATE TABLE unrelated (n int);
@@ -48,6 +50,7 @@ class WaitingWritersIT {
           CREATE TABLE fan (id int PRIMARY KEY, team int REFERENCES team ON DELETE CASCADE, n int);
           CREATE INDEX ON fan (team);
           CREATE TABLE stay (room int, nights int4range, EXCLUDE USING gist (room WITH =, nights WITH &&));
+          CREATE TABLE counter (id int PRIMARY KEY, n int);
           CREATE TABLE plain (id int PRIMARY KEY, n int)
           """);
     }
@@ -55,8 +58,8 @@ class WaitingWritersIT {
 
   @BeforeEach
   void connect() throws SQLException {
-    first = new JdbcSession(CLUSTER.jdbcUrl("halcyon"));
-    second = new JdbcSession(CLUSTER.jdbcUrl("halcyon"));
+    first = CLUSTER.session();
+    second = CLUSTER.session();
     first.ok(
         """
         DO $$ BEGIN
@@ -135,6 +138,29 @@ class WaitingWritersIT {
       second.ok("COMMIT");
       assertThat(first.run("SELECT n FROM member")).isEqualTo(n);
     }
+  }
+
+  /// These take no lock, and meet the holder in their commit.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "UPDATE counter SET n = 2 WHERE id = 1",
+        "UPDATE counter SET n = n + 1 WHERE id = 1",
+        "INSERT INTO counter VALUES (1, 0) ON CONFLICT (id) DO UPDATE SET n = 2",
+        "DELETE FROM counter WHERE id = 1"
+      })
+  void anAutocommitStatementNamesItsBlocker(String statement) throws Exception {
+    int pid = Integer.parseInt(second.run("SELECT pg_backend_pid()"));
+    first.ok("INSERT INTO counter VALUES (1, 0) ON CONFLICT DO NOTHING");
+    CLUSTER.router().awaitCatalogLease("halcyon");
+    first.ok("BEGIN; UPDATE counter SET n = 1 WHERE id = 1");
+    CompletableFuture<String> waiting = second.start(statement);
+    CLUSTER.router().awaitBlocked(pid);
+
+    assertThat(first.run("SELECT pg_blocking_pids(" + pid + ")"))
+        .isEqualTo(first.run("SELECT ARRAY[pg_backend_pid()]"));
+    first.ok("COMMIT");
+    assertThat(waiting.get()).isEqualTo("1");
   }
 
   @Test

@@ -1,29 +1,31 @@
-package io.halcyon.integration.sql.txn;
+package io.halcyon.cluster.sql.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.sql.table.scan.DmlLockPolicy;
 import io.halcyon.testkit.JdbcSession;
-import io.halcyon.testkit.SharedCluster;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// A `READ COMMITTED` update that finds more rows than its transaction may lock.
+@Tag("slow")
 @Timeout(120)
-class LockLimitIT {
+class LockLimitTest {
   private static final String READ_COMMITTED = "BEGIN ISOLATION LEVEL READ COMMITTED; ";
   private static final int UNIQUE_COLUMNS = 25;
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
+  @RegisterExtension static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables();
 
   @Test
   void itWaitsForTheWriterOfARowBeyondTheLimit() throws Exception {
-    try (JdbcSession large = new JdbcSession(CLUSTER.jdbcUrl("halcyon"));
-        JdbcSession writer = new JdbcSession(CLUSTER.jdbcUrl("halcyon"))) {
+    try (JdbcSession large = CLUSTER.session();
+        JdbcSession writer = CLUSTER.session()) {
       writer.ok("CREATE TABLE item (id int PRIMARY KEY, n int)");
       writer.ok("INSERT INTO item SELECT generate_series(1, 12000), 0");
       beginWithAllLocksUsed(large);

@@ -1,4 +1,4 @@
-package io.halcyon.integration.sql;
+package io.halcyon.cluster.sql;
 
 import static io.halcyon.testkit.Jdbc.rows;
 import static io.halcyon.testkit.Jdbc.run;
@@ -6,6 +6,7 @@ import static io.halcyon.testkit.Jdbc.run;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import org.postgresql.util.PSQLException;
 
 /// Sessions of Halcyon or of PostgreSQL that take turns over a few tables. As in PostgreSQL's
 /// `isolationtester`, a step is taken when each session is idle or waits for another one. The
@@ -130,7 +132,7 @@ final class InterleavedSessions implements AutoCloseable {
     run(observer, tables.schema());
     SyncPrefixSockets.Prefix[] prefixes = SyncPrefixSockets.Prefix.values();
     for (int i = 0; i < count; i++) {
-      sessions.add(new Session(url + prefixes[i % prefixes.length].options()));
+      sessions.add(new Session(prefixes[i % prefixes.length].applyTo(url)));
       run(sessions.getLast().connection, "CREATE TEMP TABLE scratch (n int)");
     }
   }
@@ -186,13 +188,16 @@ final class InterleavedSessions implements AutoCloseable {
   }
 
   private static String ask(Connection connection, String sql) throws SQLException {
-    List<String> lines = RecordedScript.ask(connection, sql);
-    String first = lines.getFirst();
-    return switch (first.charAt(0)) {
-      case '!' -> first.substring(0, "! 00000".length());
-      case ':' -> lines.stream().skip(1).map(row -> row.substring(2)).sorted().toList().toString();
-      default -> first;
-    };
+    try (Statement statement = connection.createStatement()) {
+      return statement.execute(sql)
+          ? rows(statement.getResultSet(), " | ").stream().sorted().toList().toString()
+          : "= " + statement.getUpdateCount();
+    } catch (PSQLException e) {
+      if (e.getServerErrorMessage() == null) {
+        throw e;
+      }
+      return "! " + e.getSQLState();
+    }
   }
 
   @Override

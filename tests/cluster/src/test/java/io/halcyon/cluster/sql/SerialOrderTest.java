@@ -1,12 +1,12 @@
-package io.halcyon.integration.sql;
+package io.halcyon.cluster.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.cluster.TestCluster;
+import io.halcyon.cluster.sql.InterleavedSessions.Answered;
+import io.halcyon.cluster.sql.InterleavedSessions.Outcome;
+import io.halcyon.cluster.sql.InterleavedSessions.Step;
 import io.halcyon.core.testing.SeededTest;
-import io.halcyon.integration.sql.InterleavedSessions.Answered;
-import io.halcyon.integration.sql.InterleavedSessions.Outcome;
-import io.halcyon.integration.sql.InterleavedSessions.Step;
-import io.halcyon.testkit.SharedCluster;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -28,12 +29,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// same sequence values and clock readings. In that order, no transaction that has read a table may
 /// have kept a value that is older than one in that table. As in PostgreSQL, a start time may be
 /// older than those that others took before the transaction's first statement.
+@Tag("slow")
 @Timeout(120)
-class SerialOrderIT {
+class SerialOrderTest {
   private static final String SERIALIZABLE = "serializable";
   private static final int SESSIONS_MAX = 4;
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3).spreadTables();
+  @RegisterExtension static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables();
 
   private static InterleavedSessions sessions;
 

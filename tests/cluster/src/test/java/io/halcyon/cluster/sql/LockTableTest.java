@@ -1,4 +1,4 @@
-package io.halcyon.integration.sql;
+package io.halcyon.cluster.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.testkit.JdbcSession;
-import io.halcyon.testkit.SharedCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -15,17 +15,19 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Who has locked a table and commits has been its only writer meanwhile
 /// (docs/internals/catalog-and-ddl.md#metadata-locks).
+@Tag("slow")
 @Timeout(120)
-class LockTableIT {
+class LockTableTest {
   private static final String NEXT = "INSERT INTO t SELECT coalesce(max(n), 0) + 1 FROM t";
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3);
+  @RegisterExtension static final TestCluster CLUSTER = TestCluster.ofShards(3).withGrpc();
 
   private static SqlClient sql;
 
@@ -86,8 +88,8 @@ class LockTableIT {
   void itLosesIfAnotherHasWrittenAllTheSame() throws Exception {
     sql.update("CREATE TABLE second AS SELECT 1 AS a");
     try (SqlSession locker = sql.open();
-        JdbcSession other = new JdbcSession(CLUSTER.jdbcUrl("halcyon"));
-        JdbcSession third = new JdbcSession(CLUSTER.jdbcUrl("halcyon"))) {
+        JdbcSession other = CLUSTER.session();
+        JdbcSession third = CLUSTER.session()) {
       String pid = third.run("SELECT pg_backend_pid()");
       other.ok("BEGIN ISOLATION LEVEL READ COMMITTED; " + NEXT);
       third.ok("BEGIN ISOLATION LEVEL READ COMMITTED; SELECT FROM second FOR UPDATE");

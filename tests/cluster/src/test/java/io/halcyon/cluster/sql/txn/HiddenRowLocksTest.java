@@ -1,20 +1,22 @@
-package io.halcyon.integration.sql.txn;
+package io.halcyon.cluster.sql.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.testkit.JdbcSession;
-import io.halcyon.testkit.SharedCluster;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A statement neither locks nor waits for a row that a policy hides from it.
+@Tag("slow")
 @Timeout(120)
-class HiddenRowLocksIT {
+class HiddenRowLocksTest {
   private static final List<String> STATEMENTS =
       List.of(
           "SELECT FROM docs WHERE id = 2 FOR UPDATE",
@@ -43,7 +45,7 @@ class HiddenRowLocksIT {
           "MERGE INTO docs USING (VALUES (2)) s (id) ON docs.id = s.id WHEN MATCHED THEN DELETE"
               + " WHEN NOT MATCHED THEN INSERT VALUES (3, 3, 1)");
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
+  @RegisterExtension static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables();
 
   @ParameterizedTest
   @CsvSource(
@@ -56,8 +58,8 @@ class HiddenRowLocksIT {
           3 | is_member(tenant)
           """)
   void aHiddenRowIsNotLocked(int n, String policy) throws SQLException {
-    try (JdbcSession owner = new JdbcSession(CLUSTER.jdbcUrl("halcyon"));
-        JdbcSession tenant = new JdbcSession(CLUSTER.jdbcUrl("halcyon"))) {
+    try (JdbcSession owner = CLUSTER.session();
+        JdbcSession tenant = CLUSTER.session()) {
       String role = "hidden" + n;
       owner.ok(
           """

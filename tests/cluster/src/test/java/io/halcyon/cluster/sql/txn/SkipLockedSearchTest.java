@@ -1,15 +1,16 @@
-package io.halcyon.integration.sql.txn;
+package io.halcyon.cluster.sql.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.testkit.JdbcSession;
-import io.halcyon.testkit.SharedCluster;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -18,21 +19,22 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What the commit of a serializable transaction validates of a query with `SKIP LOCKED`.
+@Tag("slow")
 @Timeout(120)
-class SkipLockedSearchIT {
+class SkipLockedSearchTest {
   private static final String SERIALIZABLE = "BEGIN ISOLATION LEVEL SERIALIZABLE; ";
   private static final String FREE =
       "NOT EXISTS (SELECT FROM task o WHERE o.lane = t.lane AND o.taken)";
   private static final String FIRST = " ORDER BY rank LIMIT 1 FOR UPDATE OF t SKIP LOCKED";
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
+  @RegisterExtension static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables();
 
   private JdbcSession first;
   private JdbcSession second;
 
   @BeforeAll
   static void createTables() throws SQLException {
-    try (JdbcSession session = open()) {
+    try (JdbcSession session = CLUSTER.session()) {
       session.ok(
           """
           CREATE TABLE task (id int PRIMARY KEY, rank int, lane text, taken bool DEFAULT false);
@@ -43,14 +45,10 @@ class SkipLockedSearchIT {
     }
   }
 
-  private static JdbcSession open() throws SQLException {
-    return new JdbcSession(CLUSTER.jdbcUrl("halcyon"));
-  }
-
   @BeforeEach
   void connect() throws SQLException {
-    first = open();
-    second = open();
+    first = CLUSTER.session();
+    second = CLUSTER.session();
     first.ok(
         """
         DELETE FROM task; DELETE FROM lane;

@@ -1,13 +1,14 @@
-package io.halcyon.integration.sql.txn;
+package io.halcyon.cluster.sql.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.testkit.JdbcSession;
-import io.halcyon.testkit.SharedCluster;
 import java.sql.SQLException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -15,18 +16,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A serializable transaction refers to a row that another changes after its snapshot.
+@Tag("slow")
 @Timeout(120)
-class ReferencedRowsIT {
+class ReferencedRowsTest {
   private static final String SERIALIZABLE = "BEGIN ISOLATION LEVEL SERIALIZABLE; ";
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
+  @RegisterExtension static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables();
 
   private JdbcSession first;
   private JdbcSession second;
 
   @BeforeAll
   static void createTables() throws SQLException {
-    try (JdbcSession session = open()) {
+    try (JdbcSession session = CLUSTER.session()) {
       session.ok(
           """
           CREATE TABLE tag (id int PRIMARY KEY, code text UNIQUE, name text);
@@ -35,14 +37,10 @@ class ReferencedRowsIT {
     }
   }
 
-  private static JdbcSession open() throws SQLException {
-    return new JdbcSession(CLUSTER.jdbcUrl("halcyon"));
-  }
-
   @BeforeEach
   void connect() throws SQLException {
-    first = open();
-    second = open();
+    first = CLUSTER.session();
+    second = CLUSTER.session();
     first.ok(
         """
         DELETE FROM post; DELETE FROM tag;

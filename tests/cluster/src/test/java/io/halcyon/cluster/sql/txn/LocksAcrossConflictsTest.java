@@ -1,53 +1,42 @@
-package io.halcyon.integration.sql.txn;
+package io.halcyon.cluster.sql.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.EmbeddedNode;
-import io.halcyon.testkit.Halcyon;
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.testkit.JdbcSession;
-import java.io.IOException;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterAll;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Serializable transactions that hold row locks, or have lost them, when they meet a conflict.
+@Tag("slow")
 @Timeout(120)
-class LocksAcrossConflictsIT {
-  private static EmbeddedCluster cluster;
+class LocksAcrossConflictsTest {
+  @RegisterExtension static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables();
 
   private JdbcSession first;
   private JdbcSession second;
 
   @BeforeAll
-  static void start() throws IOException {
-    cluster =
-        Halcyon.cluster(1).shards(3).spreadTables().readyWithin(Duration.ofMinutes(5)).start();
-    cluster
-        .client()
-        .sql()
-        .update(
-            """
-            CREATE TABLE stock (id int PRIMARY KEY, n int);
-            CREATE TABLE busy (id int PRIMARY KEY, n int)
-            """);
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
+  static void createTables() throws SQLException {
+    try (JdbcSession session = CLUSTER.session()) {
+      session.ok(
+          """
+          CREATE TABLE stock (id int PRIMARY KEY, n int);
+          CREATE TABLE busy (id int PRIMARY KEY, n int)
+          """);
+    }
   }
 
   private static JdbcSession connect() throws SQLException {
-    JdbcSession session =
-        new JdbcSession(
-            "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=halcyon");
+    JdbcSession session = CLUSTER.session();
     session.ok("SET default_transaction_isolation = serializable");
     return session;
   }
@@ -69,11 +58,8 @@ class LocksAcrossConflictsIT {
     second.close();
   }
 
-  private static void loseAllLocks() throws IOException {
-    EmbeddedNode node = cluster.nodes().getFirst();
-    node.kill();
-    node.start();
-    cluster.awaitReady(Duration.ofMinutes(1));
+  private static void loseAllLocks() {
+    IntStream.rangeClosed(1, CLUSTER.shards()).forEach(CLUSTER::failOver);
   }
 
   @Test

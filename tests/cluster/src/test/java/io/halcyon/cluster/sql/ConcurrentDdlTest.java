@@ -1,11 +1,11 @@
-package io.halcyon.integration.sql;
+package io.halcyon.cluster.sql;
 
 import static io.halcyon.testkit.Jdbc.failsWith;
 import static io.halcyon.testkit.Jdbc.rows;
 import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.testkit.SharedCluster;
+import io.halcyon.cluster.TestCluster;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -14,18 +14,19 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Phaser;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Blocks that change the schema at the same time
-/// (docs/internals/catalog-and-ddl.md#concurrent-ddl). One node, because a block loses if the
-/// catalog's shard gets another leader at the wrong moment.
-class ConcurrentDdlIT {
+/// (docs/internals/catalog-and-ddl.md#concurrent-ddl).
+@Tag("slow")
+class ConcurrentDdlTest {
   private static final int CLIENTS = 6;
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
+  @RegisterExtension static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables();
 
   private static long count(String from) throws SQLException {
     try (Connection connection = CLUSTER.connect()) {

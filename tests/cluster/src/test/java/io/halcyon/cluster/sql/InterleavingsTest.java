@@ -1,13 +1,13 @@
-package io.halcyon.integration.sql;
+package io.halcyon.cluster.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.cluster.TestCluster;
+import io.halcyon.cluster.sql.InterleavedSessions.Answered;
+import io.halcyon.cluster.sql.InterleavedSessions.Outcome;
+import io.halcyon.cluster.sql.InterleavedSessions.Step;
 import io.halcyon.core.testing.Tier;
-import io.halcyon.integration.sql.InterleavedSessions.Answered;
-import io.halcyon.integration.sql.InterleavedSessions.Outcome;
-import io.halcyon.integration.sql.InterleavedSessions.Step;
 import io.halcyon.testkit.Jdbc;
-import io.halcyon.testkit.SharedCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -21,7 +21,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,11 +30,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 ///
 /// The build goes by what PostgreSQL has answered. `bench/differential.sh --interleavings` asks a
 /// running one about any seeds, and with `--record` writes its answers.
-@Tag("smoke")
 @Timeout(120)
-class InterleavingsIT {
+class InterleavingsTest {
   private static final Path RECORDED =
-      Path.of("src/test/resources/io/halcyon/integration/sql/interleavings.txt");
+      Path.of("src/test/resources/io/halcyon/cluster/sql/interleavings.txt");
   private static final String SEED_HEADING = "# seed ";
   private static final InterleavedSessions.Tables TABLES =
       new InterleavedSessions.Tables(
@@ -47,7 +45,7 @@ class InterleavingsIT {
   private static final String READ_COMMITTED = "read committed";
   private static final String SERIALIZABLE = "serializable";
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3).spreadTables();
+  @RegisterExtension static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables();
 
   private static InterleavedSessions halcyon;
   private static @Nullable InterleavedSessions postgres;

@@ -1,22 +1,24 @@
-package io.halcyon.integration.sql.txn;
+package io.halcyon.cluster.sql.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.testkit.JdbcSession;
-import io.halcyon.testkit.SharedCluster;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The order in which the waiters for an advisory lock are served.
+@Tag("slow")
 @Timeout(120)
-class AdvisoryQueueIT {
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+class AdvisoryQueueTest {
+  @RegisterExtension static final TestCluster CLUSTER = TestCluster.ofShards(3);
 
   private static int tests;
 
@@ -27,7 +29,7 @@ class AdvisoryQueueIT {
   private final List<JdbcSession> sessions = new ArrayList<>();
 
   private JdbcSession session() throws SQLException {
-    sessions.add(new JdbcSession(CLUSTER.jdbcUrl("halcyon")));
+    sessions.add(CLUSTER.session());
     return sessions.getLast();
   }
 

@@ -1,4 +1,4 @@
-package io.halcyon.integration.sql;
+package io.halcyon.cluster.sql;
 
 import java.util.List;
 import java.util.random.RandomGenerator;

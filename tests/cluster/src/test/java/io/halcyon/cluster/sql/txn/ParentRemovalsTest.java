@@ -1,9 +1,9 @@
-package io.halcyon.integration.sql.txn;
+package io.halcyon.cluster.sql.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.testkit.JdbcSession;
-import io.halcyon.testkit.SharedCluster;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -18,18 +19,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// `READ COMMITTED` transactions that remove referenced rows beside other writers of the children.
+@Tag("slow")
 @Timeout(120)
-class ParentRemovalsIT {
+class ParentRemovalsTest {
   private static final String READ_COMMITTED = "BEGIN ISOLATION LEVEL READ COMMITTED; ";
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
+  @RegisterExtension static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables();
 
   private JdbcSession first;
   private JdbcSession second;
 
   @BeforeAll
   static void createTables() throws SQLException {
-    try (JdbcSession session = open()) {
+    try (JdbcSession session = CLUSTER.session()) {
       session.ok(
           """
           CREATE TABLE worker (id int PRIMARY KEY);
@@ -41,14 +43,10 @@ class ParentRemovalsIT {
     }
   }
 
-  private static JdbcSession open() throws SQLException {
-    return new JdbcSession(CLUSTER.jdbcUrl("halcyon"));
-  }
-
   @BeforeEach
   void connect() throws SQLException {
-    first = open();
-    second = open();
+    first = CLUSTER.session();
+    second = CLUSTER.session();
     first.ok(
         """
         DELETE FROM job; DELETE FROM worker; DELETE FROM player; DELETE FROM team;
@@ -83,7 +81,7 @@ class ParentRemovalsIT {
   }
 
   private static void deleteTenWorkers(int from) {
-    try (JdbcSession session = open()) {
+    try (JdbcSession session = CLUSTER.session()) {
       for (int id = from; id < from + 10; id++) {
         session.ok(READ_COMMITTED + "DELETE FROM worker WHERE id = " + id + "; COMMIT");
       }

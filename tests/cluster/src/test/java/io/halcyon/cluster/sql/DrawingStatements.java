@@ -1,6 +1,6 @@
-package io.halcyon.integration.sql;
+package io.halcyon.cluster.sql;
 
-import io.halcyon.integration.sql.InterleavedSessions.Step;
+import io.halcyon.cluster.sql.InterleavedSessions.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;

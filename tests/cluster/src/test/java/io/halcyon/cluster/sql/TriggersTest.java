@@ -1,12 +1,12 @@
-package io.halcyon.integration.sql;
+package io.halcyon.cluster.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.testkit.Jdbc;
-import io.halcyon.testkit.SharedCluster;
 import java.sql.CallableStatement;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -26,9 +26,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// What triggers write is part of their statement's transaction, on whichever shards it is.
-@Tag("smoke")
 @Timeout(120)
-class TriggersIT {
+class TriggersTest {
   private static final List<String> ISOLATIONS =
       List.of("SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED");
 
@@ -42,7 +41,7 @@ class TriggersIT {
           "INSERT INTO account VALUES (2, 0) ON CONFLICT (id) DO UPDATE SET balance = account.balance + 1",
           "SELECT pay(3)");
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+  @RegisterExtension static final TestCluster CLUSTER = TestCluster.ofShards(3).withGrpc();
 
   private static SqlClient sql;
 

@@ -1,4 +1,4 @@
-package io.halcyon.integration.sql;
+package io.halcyon.cluster.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -6,25 +6,28 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.core.testing.SeededTest;
-import io.halcyon.testkit.SharedCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Transactions of any isolation that share unique values for a while never commit one twice, in
 /// whatever order their statements come (docs/internals/sql-execution.md#constraints).
+@Tag("slow")
 @Timeout(120)
-class DeferredConstraintsIT {
+class DeferredConstraintsTest {
   private static final List<String> ISOLATIONS =
       List.of("SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED");
   private static final int IDS = 6;
   private static final int VALUES = 4;
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3).spreadTables();
+  @RegisterExtension
+  static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables().withGrpc();
 
   private static SqlClient sql;
 

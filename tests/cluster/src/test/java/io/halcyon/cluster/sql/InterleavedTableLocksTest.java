@@ -1,12 +1,12 @@
-package io.halcyon.integration.sql;
+package io.halcyon.cluster.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.cluster.TestCluster;
+import io.halcyon.cluster.sql.InterleavedSessions.Answered;
+import io.halcyon.cluster.sql.InterleavedSessions.Outcome;
+import io.halcyon.cluster.sql.InterleavedSessions.Step;
 import io.halcyon.core.testing.SeededTest;
-import io.halcyon.integration.sql.InterleavedSessions.Answered;
-import io.halcyon.integration.sql.InterleavedSessions.Outcome;
-import io.halcyon.integration.sql.InterleavedSessions.Step;
-import io.halcyon.testkit.SharedCluster;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,14 +17,16 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Interleaves random transactions over a cached table, a plain one, their common child and
 /// temporary tables, with table locks and savepoints. Only transactions that meet in a table wait
 /// for each other or fail, and every deadlock ends.
+@Tag("slow")
 @Timeout(180)
-class InterleavedTableLocksIT {
+class InterleavedTableLocksTest {
   private static final int SESSIONS = 3;
   private static final String RATE = "UPDATE rate SET n = n + 1";
   private static final String ACCOUNT = "UPDATE account SET n = n + 1";
@@ -59,7 +61,7 @@ class InterleavedTableLocksIT {
           "LOCK TABLE rate IN ROW EXCLUSIVE MODE",
           "LOCK TABLE account IN EXCLUSIVE MODE");
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3).spreadTables();
+  @RegisterExtension static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables();
 
   private static InterleavedSessions sessions;
 
