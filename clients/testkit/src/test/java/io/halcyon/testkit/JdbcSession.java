@@ -13,9 +13,16 @@ import java.util.concurrent.CompletableFuture;
 /// A session of Halcyon or PostgreSQL whose answers are short texts.
 public final class JdbcSession implements AutoCloseable {
   private final String url;
+  private final Runnable hastenWaits;
   private final Connection connection;
 
   public JdbcSession(String url) throws SQLException {
+    this(url, () -> {});
+  }
+
+  /// @param hastenWaits runs before each check of [#startWaiting]
+  public JdbcSession(String url, Runnable hastenWaits) throws SQLException {
+    this.hastenWaits = hastenWaits;
     this.url = url;
     this.connection = DriverManager.getConnection(url + "&preferQueryMode=simple");
   }
@@ -57,6 +64,7 @@ public final class JdbcSession implements AutoCloseable {
       Eventually.holds(
           sql + " to block",
           () -> {
+            hastenWaits.run();
             if (!observer.run("SELECT pg_blocking_pids(" + pid + ")").equals("{}")) {
               return true;
             }

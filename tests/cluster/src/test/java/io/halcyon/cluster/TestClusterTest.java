@@ -123,6 +123,26 @@ class TestClusterTest {
   }
 
   @Test
+  void aDirectSessionOnItsOwnThreadNamesItsBlocker() throws Exception {
+    first.ok("BEGIN; UPDATE t SET n = 1 WHERE id = 1");
+    CompletableFuture<String> waiting =
+        CompletableFuture.supplyAsync(
+            () -> {
+              try (DirectSession waiter = CLUSTER.directSession()) {
+                return waiter.run("UPDATE t SET n = 2 WHERE id = 1");
+              }
+            },
+            Thread::startVirtualThread);
+    CLUSTER.router().awaitBlocked(waiting);
+    assertThat(
+            first.run(
+                "SELECT count(*) FROM pg_stat_activity WHERE pg_backend_pid() = ANY (pg_blocking_pids(pid))"))
+        .isEqualTo("1");
+    first.ok("COMMIT");
+    assertThat(waiting.get()).isEqualTo("1");
+  }
+
+  @Test
   void aLockWaitShowsWithoutTimePassing() throws Exception {
     CLUSTER.router().awaitCatalogLease("halcyon");
     CLUSTER.clock().pause();

@@ -88,7 +88,7 @@ public final class TestRouter implements AutoCloseable {
   }
 
   public JdbcSession session() throws SQLException {
-    return new JdbcSession(jdbcUrl(DEFAULT));
+    return new JdbcSession(jdbcUrl(DEFAULT), this::hastenWaits);
   }
 
   public DirectSession directSession() {
@@ -137,15 +137,27 @@ public final class TestRouter implements AutoCloseable {
   }
 
   private void awaitBlocked(String session, Runnable check) {
-    String blocked = "SELECT FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND " + session;
-    try (DirectSession observer = directSession()) {
+    String blocked =
+        "SELECT count(*) > 0 FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND " + session;
+    // Another direct session would replace the calling thread's.
+    try (JdbcSession observer = session()) {
       Eventually.holds(
           "a session to block: " + session,
           () -> {
             check.run();
-            shared.clock().advance(Duration.ofMillis(20));
-            return !observer.query(blocked).isEmpty();
+            hastenWaits();
+            return observer.run(blocked).equals("t");
           });
+    } catch (SQLException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  /// Advances the clock to the shards' next report of lock waits, if any request waits.
+  public void hastenWaits() {
+    shared.pending().awaitNone();
+    if (shared.network().unanswered().stream().anyMatch(ShardCall::isOfSession)) {
+      shared.clock().advance(Duration.ofMillis(50));
     }
   }
 

@@ -27,8 +27,9 @@
 /// | skew a router's clock | `router().offsetClock` |
 /// | run the routers' periodic work | `startBackgroundWork()` |
 ///
-/// `startWaiting` asks `pg_blocking_pids`, which misses a lone `UPDATE` that waits in its commit;
-/// `awaitBlocked` sees it. A gate holds until it is closed, so it also holds retries.
+/// A direct session belongs to the thread that opened it, until that thread opens another. After
+/// that, or on another thread, its transactions have no process id and `pg_blocking_pids` misses
+/// them. A gate holds until it is closed, so it also holds retries.
 ///
 /// The clock drives the timers of replicas and event loops. Threads that sleep use real time: the
 /// polls of DDL, and the renewals of catalog, job and advisory lock leases. So `advance` can expire

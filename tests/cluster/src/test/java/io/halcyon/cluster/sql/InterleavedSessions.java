@@ -28,6 +28,7 @@ import org.postgresql.util.PSQLException;
 /// sessions end their statements as different drivers do, and each has a temporary table `scratch`.
 final class InterleavedSessions implements AutoCloseable {
   private final Tables tables;
+  private final Runnable hastenWaits;
   private final Connection observer;
   private final List<Session> sessions = new ArrayList<>();
   private final SortedSet<Integer> waitingSteps = new TreeSet<>();
@@ -126,7 +127,10 @@ final class InterleavedSessions implements AutoCloseable {
   }
 
   /// @param url of an empty database
-  InterleavedSessions(String url, Tables tables, int count) throws SQLException {
+  /// @param hastenWaits runs before each check whether a session waits
+  InterleavedSessions(String url, Tables tables, int count, Runnable hastenWaits)
+      throws SQLException {
+    this.hastenWaits = hastenWaits;
     this.tables = tables;
     observer = DriverManager.getConnection(url);
     run(observer, tables.schema());
@@ -183,6 +187,7 @@ final class InterleavedSessions implements AutoCloseable {
   private void awaitRest(Session session) throws Exception {
     boolean waits = false;
     while (!waits && !session.becomesIdle()) {
+      hastenWaits.run();
       waits = !rows(observer, "SELECT unnest(pg_blocking_pids(" + session.pid + "))").isEmpty();
     }
   }

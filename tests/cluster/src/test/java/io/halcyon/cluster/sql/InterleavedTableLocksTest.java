@@ -67,7 +67,9 @@ class InterleavedTableLocksTest {
 
   @BeforeAll
   static void connect() throws SQLException {
-    sessions = new InterleavedSessions(CLUSTER.jdbcUrl("halcyon"), TABLES, SESSIONS);
+    sessions =
+        new InterleavedSessions(
+            CLUSTER.jdbcUrl("halcyon"), TABLES, SESSIONS, CLUSTER.router()::hastenWaits);
   }
 
   @AfterAll

@@ -52,12 +52,17 @@ class InterleavingsTest {
 
   @BeforeAll
   static void setUp() throws Exception {
-    halcyon = new InterleavedSessions(CLUSTER.jdbcUrl("halcyon"), TABLES, SESSIONS);
+    halcyon =
+        new InterleavedSessions(
+            CLUSTER.jdbcUrl("halcyon"), TABLES, SESSIONS, CLUSTER.router()::hastenWaits);
     Integer port = Integer.getInteger("halcyon.differential.postgres");
     if (port != null) {
       postgres =
           new InterleavedSessions(
-              Jdbc.databaseUrl("127.0.0.1:" + port, "postgres", "user=postgres"), TABLES, SESSIONS);
+              Jdbc.databaseUrl("127.0.0.1:" + port, "postgres", "user=postgres"),
+              TABLES,
+              SESSIONS,
+              () -> {});
     }
     if (Boolean.getBoolean("halcyon.differential.record")) {
       StringBuilder outcomes = new StringBuilder();

@@ -294,12 +294,15 @@ class ReadCommittedTest {
     try (SqlSession first = sql.open()) {
       first.update("SET default_transaction_isolation = 'read committed'");
       Future<Long> checked;
+      Future<Long> rival;
       try (Gate gate = CLUSTER.network().holdRequests(call -> call.mentions("held here"))) {
         checked = others.submit(() -> first.update("UPDATE seats SET hall = 8"));
         var _ = gate.next();
-        sql.update("SET LOCAL lock_timeout = '20s'; UPDATE seats SET hall = 7");
+        rival = others.submit(() -> sql.update("UPDATE seats SET hall = 7"));
+        CLUSTER.router().awaitBlocked(rival);
       }
       assertThat(checked.get()).isOne();
+      assertThat(rival.get()).isOne();
     }
   }
 

@@ -81,7 +81,11 @@ class SerialOrderTest {
   @BeforeAll
   static void connect() throws SQLException {
     sessions =
-        new InterleavedSessions(CLUSTER.jdbcUrl("halcyon"), DrawingStatements.TABLES, SESSIONS_MAX);
+        new InterleavedSessions(
+            CLUSTER.jdbcUrl("halcyon"),
+            DrawingStatements.TABLES,
+            SESSIONS_MAX,
+            CLUSTER.router()::hastenWaits);
   }
 
   @AfterAll

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// What searches by inverted indexes read (ADR 73). That they find the right rows is shown by
-/// `answers/inverted.txt` and by `InvertedIndexIT`.
+/// `answers/inverted.txt` and by `InvertedIndexTest` of `tests/cluster`.
 class InvertedIndexTest {
   private static final int ROWS = 6_000;
 

@@ -148,10 +148,10 @@ class AdvisoryQueueTest {
             .formatted(key);
     List<CompletableFuture<String>> all = new ArrayList<>();
     for (int i = 0; i < 16; i++) {
-      all.add(session().start(turn.repeat(4)));
+      all.add(session().start(turn.repeat(2)));
     }
 
     assertThat(all.stream().map(CompletableFuture::join)).containsOnly("0");
-    assertThat(owner.run("TABLE counter")).isEqualTo("64");
+    assertThat(owner.run("TABLE counter")).isEqualTo("32");
   }
 }

@@ -2,11 +2,20 @@ package io.halcyon.cluster.sql.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.cluster.DirectSession;
+import io.halcyon.cluster.Gate;
+import io.halcyon.cluster.ShardCall;
 import io.halcyon.cluster.TestCluster;
 import io.halcyon.testkit.JdbcSession;
+import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.record.TxnId;
+import io.halcyon.txn.record.TxnRef;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
@@ -24,7 +33,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(180)
 class AutocommitContentionTest {
   private static final int SESSIONS = 16;
-  private static final int ROUNDS = 2;
   private static final int RETRIES_EACH_MAX = 4;
 
   private static final List<String> LEVELS =
@@ -77,13 +85,13 @@ class AutocommitContentionTest {
   }
 
   private static void increment(int sessions, String level, String increment) throws Exception {
-    long statements = (long) sessions * ROUNDS;
     try (JdbcSession observer = CLUSTER.session()) {
       observer.ok("UPDATE tally SET n = 0");
       long retries = retries(observer);
       runInSessions(sessions, level, increment);
-      assertThat(observer.run("SELECT n FROM tally WHERE id = 1")).isEqualTo("" + statements);
-      assertThat(retries(observer) - retries).isLessThanOrEqualTo(statements * RETRIES_EACH_MAX);
+      assertThat(observer.run("SELECT n FROM tally WHERE id = 1")).isEqualTo("" + sessions);
+      assertThat(retries(observer) - retries)
+          .isLessThanOrEqualTo((long) sessions * RETRIES_EACH_MAX);
     }
   }
 
@@ -93,7 +101,7 @@ class AutocommitContentionTest {
     runInSessions(SESSIONS, "serializable", "INSERT INTO tickets SELECT count(*) FROM tickets");
     try (JdbcSession observer = CLUSTER.session()) {
       assertThat(observer.run("SELECT count(*), max(n) + 1 FROM tickets"))
-          .isEqualTo(SESSIONS * ROUNDS + "|" + SESSIONS * ROUNDS);
+          .isEqualTo(SESSIONS + "|" + SESSIONS);
     }
   }
 
@@ -104,24 +112,40 @@ class AutocommitContentionTest {
                 + " WHERE datname = current_database()"));
   }
 
+  /// No statement locks or commits before all have tried to, so all of them conflict.
   private static void runInSessions(int sessions, String level, String statement) throws Exception {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<?>> all = new ArrayList<>();
-      for (int i = 0; i < sessions; i++) {
-        all.add(
-            threads.submit(() -> {
-              try (JdbcSession session = CLUSTER.session()) {
-                session.ok("SET default_transaction_isolation = '" + level + "'");
-                for (int round = 0; round < ROUNDS; round++) {
+      try (Gate gate = CLUSTER.network().holdRequests(call -> writer(call).isPresent())) {
+        for (int i = 0; i < sessions; i++) {
+          all.add(
+              threads.submit(() -> {
+                try (DirectSession session = CLUSTER.directSession()) {
+                  session.ok("SET default_transaction_isolation = '" + level + "'");
                   session.ok(statement);
                 }
-              }
-              return true;
-            }));
+              }));
+        }
+        Set<TxnId> writers = new HashSet<>();
+        while (writers.size() < sessions) {
+          writers.add(writer(gate.next().call()).orElseThrow().id());
+        }
       }
       for (Future<?> each : all) {
         each.get();
       }
     }
+  }
+
+  private static Optional<TxnRef> writer(ShardCall call) {
+    return call.request()
+        .filter(_ -> call.isOfSession())
+        .map(request ->
+            switch (request) {
+              case Request.Lock lock -> lock.txn();
+              case Request.Prepare prepare -> prepare.txn();
+              case Request.CommitOnePhase commit -> commit.txn();
+              default -> null;
+            });
   }
 }

@@ -32,7 +32,8 @@ class ReferencedRowsTest {
       session.ok(
           """
           CREATE TABLE tag (id int PRIMARY KEY, code text UNIQUE, name text);
-          CREATE TABLE post (tag int REFERENCES tag, code text REFERENCES tag (code))
+          CREATE TABLE post (tag int REFERENCES tag, code text REFERENCES tag (code));
+          INSERT INTO tag SELECT i, 'c' || i, 'old' FROM generate_series(1, 1000) i
           """);
     }
   }
@@ -43,8 +44,7 @@ class ReferencedRowsTest {
     second = CLUSTER.session();
     first.ok(
         """
-        DELETE FROM post; DELETE FROM tag;
-        INSERT INTO tag SELECT i, 'c' || i, 'old' FROM generate_series(1, 1000) i
+        DELETE FROM post; DELETE FROM tag WHERE id <= 1; INSERT INTO tag VALUES (1, 'c1', 'old')
         """);
   }
 

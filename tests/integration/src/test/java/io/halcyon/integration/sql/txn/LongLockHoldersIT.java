@@ -3,6 +3,7 @@ package io.halcyon.integration.sql.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.config.ConfigLoader;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.Jdbc;
@@ -38,9 +39,14 @@ class LongLockHoldersIT {
         other.ok("INSERT INTO t SELECT i, 0 FROM generate_series(1, 40) i");
         holder.ok("BEGIN ISOLATION LEVEL READ COMMITTED; UPDATE t SET n = 1 WHERE id = 1");
 
-        for (int second = 0; second < 14; second++) {
-          other.ok("UPDATE t SET n = n + 1 WHERE id > 20; SELECT pg_sleep(1)");
-        }
+        String start = other.run("SELECT clock_timestamp()");
+        Eventually.isEqualTo(
+            "the end of both windows",
+            () ->
+                other.run(
+                    "UPDATE t SET n = n + 1 WHERE id > 20; SELECT clock_timestamp() - '%s' > '14s'"
+                        .formatted(start)),
+            "t");
 
         assertThat(other.run("SELECT FROM t WHERE id = 1 FOR UPDATE NOWAIT")).isEqualTo("!55P03");
         holder.ok("UPDATE t SET n = n + 1 WHERE id <= 20; COMMIT");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.DecommissionNodeRequest;
 import io.halcyon.proto.v1.DrainNodeRequest;
@@ -135,9 +136,10 @@ class PlannedChangesIT {
       var add = ChangeRingRequest.newBuilder();
       add.getAddShardBuilder();
       assertThat(cluster.admin().changeRing(add.build(), PATIENCE).getVnodes()).isPositive();
-      while (cluster.admin().cluster().getState().hasRingChange()) {
-        other.ok("SELECT pg_sleep(0.1)");
-      }
+      Eventually.holds(
+          "the ring to change",
+          PATIENCE,
+          () -> !cluster.admin().cluster().getState().hasRingChange());
 
       assertThat(lockable("id >= 50", "UPDATE")).isEqualTo("0");
       holder.ok("COMMIT");
@@ -152,9 +154,10 @@ class PlannedChangesIT {
     long node = leaders().getFirst().getNode();
     abortsNothing(() -> {
       var _ = cluster.admin().drain(DrainNodeRequest.newBuilder().setNode(node).build(), PATIENCE);
-      while (leaders().stream().anyMatch(leader -> leader.getNode() == node)) {
-        var _ = cluster.client().sql().query("SELECT pg_sleep(0.1)");
-      }
+      Eventually.holds(
+          "the node to drain",
+          PATIENCE,
+          () -> leaders().stream().noneMatch(leader -> leader.getNode() == node));
       cluster.addNode();
       cluster.awaitReady(PATIENCE);
       long leaving = leaders().getFirst().getNode();
@@ -165,11 +168,13 @@ class PlannedChangesIT {
               .admin()
               .decommission(
                   DecommissionNodeRequest.newBuilder().setNode(leaving).build(), PATIENCE);
-      while (cluster.admin().cluster().getState().getShardsList().stream()
-          .flatMap(shard -> shard.getReplicasList().stream())
-          .anyMatch(replica -> replica.getNode() == leaving)) {
-        var _ = cluster.client().sql().query("SELECT pg_sleep(0.1)");
-      }
+      Eventually.holds(
+          "the replicas to leave",
+          PATIENCE,
+          () ->
+              cluster.admin().cluster().getState().getShardsList().stream()
+                  .flatMap(shard -> shard.getReplicasList().stream())
+                  .noneMatch(replica -> replica.getNode() == leaving));
     });
   }
 

@@ -1,54 +1,44 @@
-package io.halcyon.integration.sql.txn;
+package io.halcyon.cluster.sql.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.router.activity.StatementLog;
 import io.halcyon.router.console.ConsoleConfig;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.Jdbc;
 import io.halcyon.testkit.JdbcSession;
 import io.halcyon.testkit.LogLines;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Lock waits in the slow-statement log. Only lower bounds are asserted, which a stall cannot
 /// break.
+@Tag("slow")
 @Timeout(300)
-class LockTimeIT {
-  private static EmbeddedCluster cluster;
-  private static String url;
+class LockTimeTest {
+  @RegisterExtension
+  static final TestCluster CLUSTER =
+      TestCluster.ofShards(2)
+          .spreadTables()
+          .routerSettings(
+              router -> router.withConsole(new ConsoleConfig(0, Duration.ofMillis(300))));
 
   @BeforeAll
-  static void start() throws Exception {
-    cluster =
-        Halcyon.cluster(1)
-            .shards(2)
-            .spreadTables()
-            .routerSettings(
-                router -> router.withConsole(new ConsoleConfig(0, Duration.ofMillis(300))))
-            .readyWithin(Duration.ofMinutes(2))
-            .start();
-    url = Jdbc.url(cluster);
-    try (JdbcSession session = new JdbcSession(url)) {
+  static void createTables() throws Exception {
+    try (JdbcSession session = CLUSTER.session()) {
       session.ok("create table t (id int primary key, n int); create table other (id int)");
       session.ok("insert into t select generate_series(1, 20), 0");
     }
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   private static long lockMillis(LogLines log, String pid) {
@@ -73,20 +63,17 @@ class LockTimeIT {
           """)
   void aLockWaitCountsAsLockTime(String held, String wanted, boolean cancelled) throws Exception {
     try (LogLines log = new LogLines(StatementLog.class.getName());
-        JdbcSession waiter = new JdbcSession(url);
-        JdbcSession holder = new JdbcSession(url)) {
+        JdbcSession waiter = CLUSTER.session();
+        JdbcSession holder = CLUSTER.session()) {
       String pid = waiter.run("select pg_backend_pid()");
       holder.ok("begin; " + held);
       CompletableFuture<String> answer = waiter.startWaiting(wanted);
 
       String waiting =
           "select locktype from pg_locks where waitstart < statement_timestamp() - interval '500 ms'";
+      CLUSTER.clock().advance(Duration.ofMillis(600));
       String type = holder.run(waiting);
-      while (type.isEmpty()) {
-        assertThat(answer).isNotDone();
-        holder.ok("select pg_sleep(0.1)");
-        type = holder.run(waiting);
-      }
+      assertThat(type).isNotEmpty();
       holder.ok(cancelled ? "select pg_cancel_backend(" + pid + ")" : "commit");
 
       assertThat(answer.get()).matches(cancelled ? "!57014" : "[0-9]*");
@@ -98,8 +85,8 @@ class LockTimeIT {
   @Test
   void aWaitThatTimesOutCountsFullyAsLockTime() throws Exception {
     try (LogLines log = new LogLines(StatementLog.class.getName());
-        JdbcSession waiter = new JdbcSession(url);
-        JdbcSession holder = new JdbcSession(url)) {
+        JdbcSession waiter = CLUSTER.session();
+        JdbcSession holder = CLUSTER.session()) {
       String pid = waiter.run("set lock_timeout = 500; select pg_backend_pid()");
       holder.ok("begin; update t set n = 5 where id = 8");
 
@@ -112,8 +99,8 @@ class LockTimeIT {
   @Test
   void aWaitWhileAStatementIsPreparedCountsAsLockTime() throws Exception {
     try (LogLines log = new LogLines(StatementLog.class.getName());
-        Connection waiter = DriverManager.getConnection(url);
-        JdbcSession holder = new JdbcSession(url)) {
+        Connection waiter = CLUSTER.connect();
+        JdbcSession holder = CLUSTER.session()) {
       String pid = Jdbc.rows(waiter, "select pg_backend_pid()").getFirst();
       holder.ok("begin; lock table t");
       Jdbc.run(waiter, "set lock_timeout = 700", "begin", "table other");

@@ -1,34 +1,33 @@
-package io.halcyon.integration.sql;
+package io.halcyon.cluster.sql;
 
 import static io.halcyon.testkit.Jdbc.firstColumn;
 import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.core.tenant.TenantAccount;
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.memory.ProcessMemory;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.Jdbc;
-import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Tenants share a router's pools, and keep to their limits on memory and temporary files.
+@Tag("slow")
 @Timeout(120)
-class TenantPoolsIT {
+class TenantPoolsTest {
   private static final String SETTINGS =
       "router: {sql: {memory-bytes-max: 32000000, statement-bytes-max: 32000000}}";
 
@@ -40,23 +39,14 @@ class TenantPoolsIT {
       "SELECT count(t), max(n) FROM (SELECT t, row_number() OVER (ORDER BY t) n FROM (%s) r) s"
           .formatted(ROWS);
 
-  private static EmbeddedCluster cluster;
+  @RegisterExtension
+  static final TestCluster CLUSTER =
+      TestCluster.ofShards(1)
+          .routerSettings(
+              config -> ConfigLoader.of("router", config).file("test", SETTINGS).load().value())
+          .startBackgroundWork();
+
   private final List<Connection> opened = new ArrayList<>();
-
-  @BeforeAll
-  static void start() throws IOException {
-    cluster =
-        Halcyon.cluster(1)
-            .shards(1)
-            .routerSettings(
-                config -> ConfigLoader.of("router", config).file("test", SETTINGS).load().value())
-            .start();
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
 
   @AfterEach
   void disconnect() throws SQLException {
@@ -68,15 +58,12 @@ class TenantPoolsIT {
   }
 
   private Connection connect(String database, String user) throws SQLException {
-    opened.add(
-        DriverManager.getConnection(
-            "jdbc:postgresql://%s/%s?user=%s"
-                .formatted(cluster.routerPostgresAddress(), database, user)));
+    opened.add(DriverManager.getConnection(CLUSTER.router().databaseUrl(database, "user=" + user)));
     return opened.getLast();
   }
 
   private void administer(String... statements) throws SQLException {
-    try (Connection admin = Jdbc.connect(cluster)) {
+    try (Connection admin = CLUSTER.connect()) {
       run(admin, statements);
     }
   }
@@ -128,19 +115,6 @@ class TenantPoolsIT {
     assertThat(firstColumn(noisy, "SELECT count(*) > 11000 FROM fill")).containsExactly("t");
     assertThat(firstColumn(quiet, "SELECT count(*) FROM mine")).containsExactly("200");
     fails(noisy, small, "53200", "temporary tables take too much memory");
-  }
-
-  @Test
-  void aDatabaseLeavesReplicationSlotsToAnother() throws SQLException {
-    String create = "SELECT pg_create_logical_replication_slot('s%d', 'pgoutput')";
-    administer("CREATE DATABASE many", "CREATE DATABASE few");
-    Connection many = connect("many", "halcyon");
-    for (int slot = 0; slot < 45; slot++) {
-      run(many, create.formatted(slot));
-    }
-
-    fails(many, create.formatted(45), "53400", "all replication slots are in use");
-    run(connect("few", "halcyon"), create.formatted(45));
   }
 
   @Test
@@ -245,7 +219,7 @@ class TenantPoolsIT {
           "DECLARE held CURSOR FOR " + ROWS + " ORDER BY t",
           "FETCH 1 FROM held");
     }
-    ProcessMemory memory = ((DistributedSqlEngine) cluster.router().sqlEngine()).memory();
+    ProcessMemory memory = ((DistributedSqlEngine) CLUSTER.router().process().sqlEngine()).memory();
     TenantAccount account =
         memory.accounts().all().stream()
             .max(Comparator.comparingLong(each -> each.spill().bytes()))

@@ -1,4 +1,4 @@
-package io.halcyon.integration.sql;
+package io.halcyon.cluster.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.core.testing.Seeds;
-import io.halcyon.testkit.SharedCluster;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// `-Dhalcyon.inverted.rounds=N` runs more rounds, and `-Dhalcyon.seed=N` replays a run.
 @Timeout(600)
 @Tag("release")
-class InvertedIndexIT {
+class InvertedIndexTest {
   private static final int ROWS = 3_000;
 
   /// Column values derived from a number `g`. Some terms occur in nearly all rows and some in few;
@@ -37,7 +37,8 @@ class InvertedIndexIT {
       (ARRAY['Red', 'green', 'Größe', 'a_b'])[1 + g % 4] || ' ' || left(md5((g % 400)::text), 5)\
       """;
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
+  @RegisterExtension
+  static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables().withGrpc();
 
   private static SqlClient sql;
 

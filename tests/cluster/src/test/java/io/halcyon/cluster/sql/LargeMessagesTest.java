@@ -1,9 +1,9 @@
-package io.halcyon.integration.sql;
+package io.halcyon.cluster.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.testkit.Jdbc;
-import io.halcyon.testkit.SharedCluster;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashSet;
@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Statements of which routers and shards would have more to say than a message holds
 /// (docs/internals/admission-control.md#large-transactions).
 @Tag("release")
-class LargeMessagesIT {
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
+class LargeMessagesTest {
+  @RegisterExtension static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables();
 
   /// Leaders read all intents of a range at once, and could not send them; nor were those of long
   /// keys ever resolved.
@@ -95,10 +95,7 @@ class LargeMessagesIT {
                 "COMMIT");
             return true;
           });
-      String blocked = "SELECT FROM pg_stat_activity WHERE pg_blocking_pids(pid) <> '{}'";
-      while (Jdbc.rows(first, blocked).isEmpty()) {
-        assertThat(waiting).isNotDone();
-      }
+      CLUSTER.router().awaitBlocked(waiting);
       Jdbc.run(first, "COMMIT");
       waiting.get();
       assertThat(Jdbc.rows(first, "SELECT length(v), right(v, 3) FROM wide"))

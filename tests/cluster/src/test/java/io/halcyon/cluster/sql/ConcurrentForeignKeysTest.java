@@ -1,11 +1,11 @@
-package io.halcyon.integration.sql;
+package io.halcyon.cluster.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
-import io.halcyon.testkit.SharedCluster;
+import io.halcyon.cluster.TestCluster;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -19,14 +19,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// A parent goes while a child comes: whatever the isolations and the order, no orphan is left.
 @Timeout(120)
 @Tag("release")
-class ConcurrentForeignKeysIT {
+class ConcurrentForeignKeysTest {
   private static final List<String> ISOLATIONS =
       List.of("SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED");
 
   /// Of the one who removes: its snapshot, the statement, its commit. In small letters the child's.
   private static final List<String> ORDERS = List.of("SicDC", "DicC", "iDCc", "iDcC");
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3).spreadTables();
+  @RegisterExtension
+  static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables().withGrpc();
 
   private static SqlClient sql;
   private static int parents;

@@ -1,10 +1,10 @@
-package io.halcyon.integration.sql;
+package io.halcyon.cluster.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.testkit.Jdbc;
 import io.halcyon.testkit.JdbcSession;
-import io.halcyon.testkit.SharedCluster;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,14 +30,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// which `-Dhalcyon.differential.postgres=PORT` asks instead.
 @Timeout(120)
 @Tag("release")
-class LockModesIT {
+class LockModesTest {
   private static final String RC = "BEGIN ISOLATION LEVEL READ COMMITTED; ";
   private static final List<String> ISOLATIONS =
       List.of("READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE");
   private static final List<String> MODES =
       List.of("KEY SHARE", "SHARE", "NO KEY UPDATE", "UPDATE");
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3).spreadTables();
+  @RegisterExtension static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables();
 
   private static String url;
   private static JdbcSession one;

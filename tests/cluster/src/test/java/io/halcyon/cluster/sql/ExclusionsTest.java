@@ -1,4 +1,4 @@
-package io.halcyon.integration.sql;
+package io.halcyon.cluster.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.testkit.SharedCluster;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// (docs/internals/sql-execution.md#constraints).
 @Timeout(180)
 @Tag("release")
-class ExclusionsIT {
+class ExclusionsTest {
   private static final List<String> ISOLATIONS =
       List.of("SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED");
 
@@ -38,7 +38,8 @@ class ExclusionsIT {
   /// With neighbours on one shard, with neighbours on any, and with whole groups.
   private static final List<String> TABLES = List.of("by_room", "anywhere", "by_guest");
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
+  @RegisterExtension
+  static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables().withGrpc();
 
   private static SqlClient sql;
   private static int rooms;

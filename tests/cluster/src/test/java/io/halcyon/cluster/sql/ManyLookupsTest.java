@@ -1,4 +1,4 @@
-package io.halcyon.integration.sql;
+package io.halcyon.cluster.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
-import io.halcyon.testkit.SharedCluster;
+import io.halcyon.cluster.TestCluster;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// Tests batched lookups of many values in a non-unique index, on real shards.
 @Timeout(120)
 @Tag("release")
-class ManyLookupsIT {
+class ManyLookupsTest {
   private static final String JOINED =
       "SELECT count(*) || ' ' || sum(o.total) FROM users u JOIN orders o ON o.user_id = u.id"
           + " WHERE u.id <= 300";
@@ -26,7 +26,8 @@ class ManyLookupsIT {
           + " FROM orders o WHERE o.user_id = u.id ORDER BY o.created DESC LIMIT 2) x"
           + " WHERE u.id <= 2";
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
+  @RegisterExtension
+  static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables().withGrpc();
 
   private static SqlClient sql;
 

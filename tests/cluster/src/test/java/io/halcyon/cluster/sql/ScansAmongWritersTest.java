@@ -1,19 +1,25 @@
-package io.halcyon.integration.sql;
+package io.halcyon.cluster.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.testkit.SharedCluster;
+import io.halcyon.cluster.Gate;
+import io.halcyon.cluster.Message;
+import io.halcyon.cluster.ShardCall;
+import io.halcyon.cluster.TestCluster;
+import io.halcyon.core.testing.Eventually;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -24,19 +30,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Statements that scan a table and write, while others write to that table
 /// (docs/internals/two-phase-commit.md#contention).
-///
-/// One node, because gates are lost when their shard gets another leader.
 @Tag("release")
-class ScansAmongWritersIT {
-  /// Lets others come between a statement's snapshot and its commit.
-  private static final String SLOWLY = "(select pg_sleep(0.2)::text) = ''";
+class ScansAmongWritersTest {
+  /// A condition that is true, and whose read [#runAmongWrites] holds.
+  private static final String SLOWLY =
+      "not exists (select from turnstile where name = 'held here')";
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
+  @RegisterExtension static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables();
 
   private static int schemas;
 
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final AtomicBoolean over = new AtomicBoolean();
+  private final AtomicLong rounds = new AtomicLong();
   private Connection scanner;
   private Connection writer;
 
@@ -51,6 +57,7 @@ class ScansAmongWritersIT {
         create schema %s;
         create table busy (id int primary key, kind int, n int);
         create table totals (n bigint);
+        create table turnstile (name text primary key);
         insert into busy select i, i %% 10, 0 from generate_series(1, 100) i
         """
             .formatted(schema));
@@ -93,9 +100,38 @@ class ScansAmongWritersIT {
       while (!over.get()) {
         count += run(writer, "update busy set n = n + 1 where id = 1");
         ask(writer, "select (select sum(n) from busy) + (select count(*) from totals)");
+        rounds.incrementAndGet();
       }
       return count;
     });
+  }
+
+  /// Holds each attempt of a statement until [#keepWriting] has done a whole round, or has to wait.
+  private int runAmongWrites(String statement) throws Exception {
+    try (Gate gate = CLUSTER.network().holdRequests(call -> call.mentions("held here"))) {
+      Future<Integer> changed = threads.submit(() -> run(scanner, statement));
+      List<Message> held = new ArrayList<>(List.of(gate.next()));
+      while (!held.isEmpty()) {
+        long before = rounds.get();
+        Eventually.holds(
+            "the writer's turn",
+            () -> {
+              return rounds.get() > before + 1 || waitsFor(Duration.ofMillis(10));
+            });
+        held.forEach(Message::deliver);
+        held =
+            Eventually.matches(
+                "the next read", gate::arrived, next -> !next.isEmpty() || changed.isDone());
+      }
+      return changed.get();
+    }
+  }
+
+  /// Returns whether a request stays unanswered at its shard for some time.
+  private static boolean waitsFor(Duration time) {
+    List<ShardCall> before = CLUSTER.network().unanswered();
+    CLUSTER.clock().advance(time);
+    return CLUSTER.network().unanswered().stream().anyMatch(before::contains);
   }
 
   @ParameterizedTest
@@ -108,7 +144,7 @@ class ScansAmongWritersIT {
   void aScanningWriteCompletesAndNoConcurrentWriterFails(String statement) throws Exception {
     Future<Long> written = keepWriting();
 
-    assertThat(run(scanner, statement + SLOWLY)).isEqualTo(10);
+    assertThat(runAmongWrites(statement + SLOWLY)).isEqualTo(10);
 
     over.set(true);
     long count = written.get();
@@ -190,7 +226,7 @@ class ScansAmongWritersIT {
   void createTableAsReadsOneSnapshot() throws Exception {
     Future<Long> written = keepWriting();
 
-    run(scanner, "create table copied as select * from busy where " + SLOWLY);
+    var _ = runAmongWrites("create table copied as select * from busy where " + SLOWLY);
 
     assertThat(ask(scanner, "select count(*) from copied")).isEqualTo(100);
     over.set(true);
@@ -217,13 +253,11 @@ class ScansAmongWritersIT {
     run(writer, "select pg_advisory_lock(1)");
     String message =
         """
-        select count(*) from busy; select pg_advisory_xact_lock(2); select pg_advisory_xact_lock(1);
+        select count(*) from busy; select pg_advisory_xact_lock(1);
         refresh materialized view kept
         """;
     Future<?> refreshed = threads.submit(() -> run(scanner, message));
-    while (ask(writer, "select pg_try_advisory_xact_lock(2)::int") == 1) {
-      assertThat(refreshed).isNotDone();
-    }
+    CLUSTER.router().awaitBlocked(refreshed);
 
     run(writer, "insert into busy values (101, 0, 0)");
     run(writer, "select pg_advisory_unlock(1)");

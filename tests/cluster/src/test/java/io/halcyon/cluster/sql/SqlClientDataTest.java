@@ -1,6 +1,5 @@
-package io.halcyon.integration.sql;
+package io.halcyon.cluster.sql;
 
-import static io.halcyon.integration.sql.protocol.SqlClientAssertions.failsWith;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -12,6 +11,7 @@ import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlOptions;
 import io.halcyon.client.SqlRow;
 import io.halcyon.client.SqlSession;
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.proto.v1.SqlDescribe;
 import io.halcyon.proto.v1.SqlExecute;
 import io.halcyon.proto.v1.SqlGrpc;
@@ -21,7 +21,6 @@ import io.halcyon.proto.v1.SqlRequest;
 import io.halcyon.proto.v1.SqlResponse;
 import io.halcyon.rpc.Channels;
 import io.halcyon.rpc.EventLoops;
-import io.halcyon.testkit.SharedCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -36,17 +35,26 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// What the Java client sends and receives as SQL: values, errors, descriptions, `COPY` and their
 /// limits.
+@Tag("slow")
 @Timeout(120)
-class SqlClientDataIT {
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3).spreadTables();
+class SqlClientDataTest {
+  @RegisterExtension
+  static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables().withGrpc();
 
   private final SqlClient sql = CLUSTER.sql();
+
+  private static void failsWith(String sqlState, Runnable call) {
+    assertThatThrownBy(call::run)
+        .isInstanceOfSatisfying(
+            SqlException.class, e -> assertThat(e.sqlState()).as(e.text()).isEqualTo(sqlState));
+  }
 
   @Test
   void valuesComeBackAsTheyWere() {
@@ -256,7 +264,7 @@ class SqlClientDataIT {
   private static List<String> sqlStates(SqlRequest... requests) throws Exception {
     List<String> states = new ArrayList<>();
     try (EventLoops loops = EventLoops.start(1)) {
-      ManagedChannel channel = Channels.open(CLUSTER.routerAddress(), loops);
+      ManagedChannel channel = Channels.open(CLUSTER.router().process().grpcAddress(), loops);
       try {
         var call = SqlGrpc.newBlockingV2Stub(channel).session();
         for (SqlRequest request : requests) {
