@@ -1,7 +1,9 @@
-package io.halcyon.integration.sql.txn;
+package io.halcyon.cluster.sql.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.testkit.JdbcSession;
 import io.halcyon.testkit.SharedCluster;
 import java.sql.Connection;
@@ -25,15 +27,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// An insert waits for a transaction that has removed its key, and `ON CONFLICT DO NOTHING` waits
 /// for no other holder of the row.
+@Tag("slow")
 @Timeout(120)
-class UncommittedDeletesIT {
+class UncommittedDeletesTest {
   private static final String READ_COMMITTED = "BEGIN ISOLATION LEVEL READ COMMITTED; ";
   private static final String REPEATABLE_READ = "BEGIN ISOLATION LEVEL REPEATABLE READ; ";
   private static final String SERIALIZABLE = "BEGIN ISOLATION LEVEL SERIALIZABLE; ";
   private static final String INSERT =
       "INSERT INTO seat VALUES (%s, 'second') ON CONFLICT DO NOTHING";
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
+  @RegisterExtension static final TestCluster CLUSTER = TestCluster.ofShards(3).spreadTables();
 
   private JdbcSession first;
   private JdbcSession second;
@@ -50,7 +53,7 @@ class UncommittedDeletesIT {
   }
 
   private static JdbcSession open() throws SQLException {
-    return new JdbcSession(CLUSTER.jdbcUrl("halcyon"));
+    return CLUSTER.session();
   }
 
   @BeforeEach

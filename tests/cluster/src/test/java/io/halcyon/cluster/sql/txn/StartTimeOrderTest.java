@@ -1,7 +1,10 @@
-package io.halcyon.integration.sql.txn;
+package io.halcyon.cluster.sql.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.Jdbc;
@@ -22,31 +25,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// `now()` and its relatives are later than the times in the rows that a transaction has met.
+@Tag("slow")
 @Timeout(120)
-class StartTimeOrderIT {
+class StartTimeOrderTest {
   private static final String DEPOSIT =
       "INSERT INTO ledger (balance) SELECT balance + 1 FROM ledger ORDER BY at DESC LIMIT 1";
   private static final String MISORDERED =
       "SELECT count(*) FROM ledger a, ledger b WHERE a.balance < b.balance AND a.at >= b.at";
 
-  private static EmbeddedCluster cluster;
+  @RegisterExtension static final TestCluster CLUSTER = TestCluster.ofShards(2).spreadTables();
   private JdbcSession first;
   private JdbcSession second;
 
-  @BeforeAll
-  static void start() throws IOException {
-    cluster = Halcyon.cluster(1).shards(2).spreadTables().start();
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
-
   @BeforeEach
   void connect() throws SQLException {
-    first = new JdbcSession(Jdbc.url(cluster));
-    second = new JdbcSession(Jdbc.url(cluster));
+    first = CLUSTER.session();
+    second = CLUSTER.session();
     first.ok(
         """
         DROP TABLE IF EXISTS ledger, account;
@@ -58,9 +52,13 @@ class StartTimeOrderIT {
 
   @AfterEach
   void disconnect() throws SQLException {
-    cluster.routerClock().reset();
+    CLUSTER.router().offsetClock(Duration.ZERO);
     first.close();
     second.close();
+  }
+
+  private static void letTimePass() {
+    CLUSTER.clock().advance(Duration.ofMillis(10));
   }
 
   private void assertLedgerCounts(int deposits) {
@@ -146,7 +144,8 @@ class StartTimeOrderIT {
     String update = "UPDATE account SET n = n + 1 WHERE id = 1";
     second.ok("BEGIN; " + update);
     CompletableFuture<String> waiting = first.startWaiting(form.formatted(update));
-    second.ok("INSERT INTO ledger SELECT clock_timestamp(), 1 FROM pg_sleep(0.01); COMMIT");
+    letTimePass();
+    second.ok("INSERT INTO ledger SELECT clock_timestamp(), 1; COMMIT");
 
     assertThat(waiting.get()).doesNotStartWith("!");
     assertLedgerCounts(2);
@@ -166,8 +165,9 @@ class StartTimeOrderIT {
     String update = "UPDATE account SET n = n + 1 WHERE id = 1";
     second.ok("BEGIN; " + update);
     CompletableFuture<String> waiting = first.startWaiting(form.formatted(update));
+    letTimePass();
     // Without a reading of the clock, it could commit before the other began.
-    second.ok("SELECT clock_timestamp() FROM pg_sleep(0.01); COMMIT");
+    second.ok("SELECT clock_timestamp(); COMMIT");
 
     assertThat(waiting.get()).doesNotStartWith("!");
     assertThat(first.run("SELECT n FROM account WHERE id = 1")).isEqualTo("2");
@@ -187,7 +187,8 @@ class StartTimeOrderIT {
     CompletableFuture<String> waiting =
         first.startWaiting(
             "BEGIN; SELECT now(); UPDATE account SET n = n + 1 WHERE id = 1; " + then + "; COMMIT");
-    second.ok("UPDATE account SET " + change + " FROM pg_sleep(0.01) WHERE id = 1; COMMIT");
+    letTimePass();
+    second.ok("UPDATE account SET " + change + " WHERE id = 1; COMMIT");
 
     assertThat(waiting.get()).isEqualTo("!40001");
   }
@@ -205,9 +206,10 @@ class StartTimeOrderIT {
   @Test
   void theTimeFollowsADeletionThatWasObserved() {
     first.ok("BEGIN");
-    second.ok(
-        "DELETE FROM account WHERE id = 1; INSERT INTO ledger SELECT clock_timestamp(), 1 FROM pg_sleep(0.01)");
-    second.ok("SELECT pg_sleep(0.002)");
+    second.ok("BEGIN; DELETE FROM account WHERE id = 1");
+    letTimePass();
+    second.ok("INSERT INTO ledger SELECT clock_timestamp(), 1; COMMIT");
+    letTimePass();
     first.ok(
         "INSERT INTO ledger (balance) SELECT 2 WHERE NOT EXISTS (SELECT FROM account WHERE id = 1); COMMIT");
 
@@ -219,7 +221,8 @@ class StartTimeOrderIT {
     second.ok("BEGIN; UPDATE account SET n = 1 WHERE id = 1");
     CompletableFuture<String> waiting =
         first.startWaiting("UPDATE account SET at = now() WHERE id = 1");
-    second.ok("INSERT INTO ledger SELECT clock_timestamp(), 1 FROM pg_sleep(0.01); COMMIT");
+    letTimePass();
+    second.ok("INSERT INTO ledger SELECT clock_timestamp(), 1; COMMIT");
 
     assertThat(waiting.get()).isEqualTo("1");
     assertThat(
@@ -233,7 +236,8 @@ class StartTimeOrderIT {
     CompletableFuture<String> waiting =
         first.startWaiting(
             "BEGIN ISOLATION LEVEL READ COMMITTED; UPDATE account SET n = 2 WHERE id = 1");
-    second.ok("UPDATE account SET at = clock_timestamp() FROM pg_sleep(0.01) WHERE id = 1; COMMIT");
+    letTimePass();
+    second.ok("UPDATE account SET at = clock_timestamp() WHERE id = 1; COMMIT");
 
     assertThat(waiting.get()).doesNotStartWith("!");
     assertThat(first.run("SELECT now() < at FROM account WHERE id = 1")).isEqualTo("t");
@@ -243,11 +247,11 @@ class StartTimeOrderIT {
   /// The other deposit comes through a router whose clock is right.
   @Test
   void aRouterWhoseClockIsBehindWaitsForIt() {
-    cluster.routerClock().offset(Duration.ofMillis(-300));
+    CLUSTER.router().offsetClock(Duration.ofMillis(-300));
     first.ok("BEGIN; " + DEPOSIT);
-    cluster.routerClock().reset();
+    CLUSTER.router().offsetClock(Duration.ZERO);
     second.ok(DEPOSIT);
-    cluster.routerClock().offset(Duration.ofMillis(-300));
+    CLUSTER.router().offsetClock(Duration.ofMillis(-300));
     first.ok("COMMIT");
 
     assertLedgerCounts(2);
@@ -289,7 +293,7 @@ class StartTimeOrderIT {
   }
 
   private static void deposit(String form) {
-    try (JdbcSession session = new JdbcSession(Jdbc.url(cluster))) {
+    try (JdbcSession session = CLUSTER.session()) {
       for (int i = 0; i < 25; i++) {
         session.ok(form.formatted(DEPOSIT));
       }
