@@ -145,7 +145,7 @@ public final class TestRouter implements AutoCloseable {
           "a session to block: " + session,
           () -> {
             check.run();
-            hastenWaits();
+            shared.clock().advance(Duration.ofMillis(20));
             return observer.run(blocked).equals("t");
           });
     } catch (SQLException e) {

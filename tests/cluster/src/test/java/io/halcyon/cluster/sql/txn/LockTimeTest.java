@@ -3,6 +3,7 @@ package io.halcyon.cluster.sql.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.cluster.TestCluster;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.router.activity.StatementLog;
 import io.halcyon.router.console.ConsoleConfig;
 import io.halcyon.testkit.Jdbc;
@@ -71,9 +72,11 @@ class LockTimeTest {
 
       String waiting =
           "select locktype from pg_locks where waitstart < statement_timestamp() - interval '500 ms'";
-      CLUSTER.clock().advance(Duration.ofMillis(600));
-      String type = holder.run(waiting);
-      assertThat(type).isNotEmpty();
+      String type = Eventually.matches("a long wait", () -> {
+        assertThat(answer).isNotDone();
+        CLUSTER.clock().advance(Duration.ofMillis(200));
+        return holder.run(waiting);
+      }, found -> !found.isEmpty());
       holder.ok(cancelled ? "select pg_cancel_backend(" + pid + ")" : "commit");
 
       assertThat(answer.get()).matches(cancelled ? "!57014" : "[0-9]*");

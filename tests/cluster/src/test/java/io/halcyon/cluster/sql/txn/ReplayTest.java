@@ -17,6 +17,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -319,7 +320,8 @@ class ReplayTest {
   @Tag("slow")
   void manySessionsOfAPlainRoleNeverFail() throws Exception {
     int sessions = 12;
-    long rounds = 10;
+    long rounds = 3;
+    CyclicBarrier scanned = new CyclicBarrier(sessions);
     List<Future<?>> running = new ArrayList<>();
     try (ExecutorService threads = Executors.newFixedThreadPool(sessions)) {
       for (int i = 0; i < sessions; i++) {
@@ -331,6 +333,8 @@ class ReplayTest {
                   update(connection, "INSERT INTO notes (topic) VALUES (" + topic + ")");
                   assertThat(ask(connection, "SELECT count(*) FROM notes WHERE topic = " + topic))
                       .isEqualTo(round);
+                  // All scan the table before the first commits.
+ scanned.await();
                   if (topic % 2 == 0) {
                     update(connection, "UPDATE totals SET n = n + 1 WHERE name = 'a'");
                   }

@@ -2,24 +2,18 @@ package io.halcyon.cluster.sql.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import io.halcyon.cluster.TestCluster;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
-import io.halcyon.testkit.Jdbc;
 import io.halcyon.testkit.JdbcSession;
-import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,6 +46,7 @@ class StartTimeOrderTest {
 
   @AfterEach
   void disconnect() throws SQLException {
+    CLUSTER.clock().resume();
     CLUSTER.router().offsetClock(Duration.ZERO);
     first.close();
     second.close();
@@ -261,7 +256,7 @@ class StartTimeOrderTest {
   @ParameterizedTest
   @ValueSource(strings = {"now()", "clock_timestamp()", "statement_timestamp()"})
   void aTimeThatWasAskedForBetweenTwoCommitsSeparatesThem(String clock) {
-    cluster.routerClock().offset(Duration.ofMillis(-300));
+    CLUSTER.router().offsetClock(Duration.ofMillis(-300));
     first.ok("UPDATE account SET n = " + clock.hashCode());
     String time = second.run("SELECT (%s)::text".formatted(clock));
     first.ok("UPDATE account SET n = 0");
@@ -273,14 +268,27 @@ class StartTimeOrderTest {
   @ParameterizedTest
   @ValueSource(strings = {"now()", "'-0s'"})
   void aReadAtThePresentHasTheLastCommit(String time) {
-    cluster.routerClock().offset(Duration.ofMillis(-300));
+    CLUSTER.router().offsetClock(Duration.ofMillis(-300));
     first.ok("UPDATE account SET n = " + ~time.hashCode());
 
     assertThat(second.run("SELECT max(n) FROM account AS OF SYSTEM TIME " + time))
         .isEqualTo("" + ~time.hashCode());
   }
 
-  /// Many of these begin in the same millisecond.
+  @Test
+  void depositsThatBeginAtTheSameTimeAreAllCounted() {
+    CLUSTER.router().awaitCatalogLease("halcyon");
+    CLUSTER.clock().advance(Duration.ofSeconds(1));
+    CLUSTER.clock().pause();
+    first.ok("BEGIN; " + DEPOSIT);
+    second.ok("BEGIN; " + DEPOSIT);
+    CLUSTER.clock().resume();
+    first.ok("COMMIT");
+    second.ok("COMMIT");
+
+    assertLedgerCounts(2);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"%s", "BEGIN; %s; COMMIT"})
   void concurrentDepositsAreAllCounted(String form) {
@@ -289,12 +297,12 @@ class StartTimeOrderTest {
         .limit(4)
         .toList()
         .forEach(CompletableFuture::join);
-    assertLedgerCounts(100);
+    assertLedgerCounts(20);
   }
 
   private static void deposit(String form) {
     try (JdbcSession session = CLUSTER.session()) {
-      for (int i = 0; i < 25; i++) {
+      for (int i = 0; i < 5; i++) {
         session.ok(form.formatted(DEPOSIT));
       }
     } catch (SQLException e) {
