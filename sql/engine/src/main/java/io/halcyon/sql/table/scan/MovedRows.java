@@ -121,6 +121,11 @@ public final class MovedRows {
     }
   }
 
+  /// Returns whether a record says that its row was deleted; see {@link #onKeysTaken}.
+  static boolean isDeletion(TableDescriptor table, Move move) {
+    return Arrays.equals(move.to(), key(table, NO_ROW));
+  }
+
   private byte[] value(byte[] to) {
     return ByteBuffer.allocate(HEADER_BYTES + to.length).putLong(id).putInt(step).put(to).array();
   }

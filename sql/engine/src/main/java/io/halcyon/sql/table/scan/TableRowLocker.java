@@ -221,6 +221,9 @@ public final class TableRowLocker implements RowLocker {
             SqlState.SERIALIZATION_FAILURE,
             "tuple to be locked was already moved to another partition due to concurrent update");
       }
+      if (MovedRows.isDeletion(layout.table(), move)) {
+        return null;
+      }
       List<byte[]> key = List.of(move.to());
       LockedRows taken = stored.lockRows(key, lock);
       if (taken.skipped()[0]) {

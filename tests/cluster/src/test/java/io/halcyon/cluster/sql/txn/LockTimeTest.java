@@ -72,11 +72,15 @@ class LockTimeTest {
 
       String waiting =
           "select locktype from pg_locks where waitstart < statement_timestamp() - interval '500 ms'";
-      String type = Eventually.matches("a long wait", () -> {
-        assertThat(answer).isNotDone();
-        CLUSTER.clock().advance(Duration.ofMillis(200));
-        return holder.run(waiting);
-      }, found -> !found.isEmpty());
+      String type =
+          Eventually.matches(
+              "a long wait",
+              () -> {
+                assertThat(answer).isNotDone();
+                CLUSTER.clock().advance(Duration.ofMillis(200));
+                return holder.run(waiting);
+              },
+              found -> !found.isEmpty());
       holder.ok(cancelled ? "select pg_cancel_backend(" + pid + ")" : "commit");
 
       assertThat(answer.get()).matches(cancelled ? "!57014" : "[0-9]*");

@@ -334,7 +334,7 @@ class ReplayTest {
                   assertThat(ask(connection, "SELECT count(*) FROM notes WHERE topic = " + topic))
                       .isEqualTo(round);
                   // All scan the table before the first commits.
- scanned.await();
+                  scanned.await();
                   if (topic % 2 == 0) {
                     update(connection, "UPDATE totals SET n = n + 1 WHERE name = 'a'");
                   }

@@ -2,8 +2,10 @@ package io.halcyon.cluster.sql.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.cluster.ShardCall;
 import io.halcyon.cluster.TestCluster;
 import io.halcyon.testkit.JdbcSession;
+import io.halcyon.txn.participant.Request;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -212,7 +214,6 @@ class UncommittedDeletesTest {
   /// so also finds the additional row.
   @ParameterizedTest
   @CsvSource({"6000, 0", "11000, 11001"})
-  @Timeout(600)
   void readCommittedDoesNotChangeOnlySomeOfManyNewRows(int rows, String changed) throws Exception {
     first.ok("INSERT INTO seat SELECT generate_series(2, %d)".formatted(rows));
     first.ok(
@@ -220,9 +221,16 @@ class UncommittedDeletesTest {
             + "DELETE FROM seat; INSERT INTO seat SELECT generate_series(0, %d)".formatted(rows));
     CompletableFuture<String> waiting =
         second.startWaiting(READ_COMMITTED + "UPDATE seat SET holder = 'second'");
-    first.ok("COMMIT");
+    List<ShardCall> calls =
+        CLUSTER
+            .network()
+            .record(() -> {
+              first.ok("COMMIT");
+              assertThat(waiting.get()).isEqualTo(changed);
+            });
 
-    assertThat(waiting.get()).isEqualTo(changed);
+    assertThat(calls.stream().filter(ShardCall.of(Request.Lock.class)).count())
+        .isLessThan(rows / 10);
     second.ok("COMMIT");
   }
 
