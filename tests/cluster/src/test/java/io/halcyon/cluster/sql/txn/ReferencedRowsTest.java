@@ -8,7 +8,6 @@ import java.sql.SQLException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -16,7 +15,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A serializable transaction refers to a row that another changes after its snapshot.
-@Tag("slow")
 @Timeout(120)
 class ReferencedRowsTest {
   private static final String SERIALIZABLE = "BEGIN ISOLATION LEVEL SERIALIZABLE; ";
