@@ -35,11 +35,7 @@
             <configuration>
               <!-- Other modules resolve it even when no tests are compiled. -->
               <skip>false</skip>
-              <includes>
-                <include>**/ClusterStartListener.class</include><include>META-INF/services/*</include>
-                <include>**/FileSearch.class</include><include>**/Jdbc.class</include><include>**/JdbcSession.class</include><include>**/SharedCluster*.class</include>
-                <include>**/DeadlockedDdl.class</include><include>**/LogLines.class</include><include>**/Moments.class</include><include>**/SqlCaller*.class</include>
-              </includes>
+              <includes><include>**/*.class</include><include>META-INF/services/*</include></includes>
             </configuration>
           </execution>
         </executions>
