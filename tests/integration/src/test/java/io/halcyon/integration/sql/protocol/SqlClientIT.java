@@ -49,10 +49,10 @@ class SqlClientIT {
   static void start() throws Exception {
     cluster = Halcyon.cluster(1).shards(3).spreadTables().start();
     sql = cluster.client().sql();
-    sql.update("CREATE TABLE gate (n int)");
+    sql.update("CREATE VIEW gate AS SELECT pg_advisory_xact_lock_shared(77)::text");
   }
 
-  /// Runs work whose statement reads the table `gate`, which stays locked until that statement
+  /// Runs work whose statement reads the view `gate`, whose lock is held until that statement
   /// waits.
   private static void pastGate(Runnable work) {
     pastGate(work, () -> {});
@@ -60,7 +60,7 @@ class SqlClientIT {
 
   private static void pastGate(Runnable work, Runnable meanwhile) {
     try (SqlSession holder = sql.open()) {
-      holder.update("BEGIN; LOCK TABLE gate");
+      holder.update("BEGIN; SELECT pg_advisory_xact_lock(77)");
       CompletableFuture<Void> done = CompletableFuture.runAsync(work, Thread::startVirtualThread);
       Eventually.holds(
           "the statement to wait",
@@ -135,12 +135,9 @@ class SqlClientIT {
     sql.update("CREATE TABLE unread (id int PRIMARY KEY)");
     try (SqlSession session = sql.open()) {
       session.execute("INSERT INTO unread VALUES ($1)", 1).close();
-      pastGate(
-          () -> session.execute("SELECT 1; INSERT INTO unread VALUES (2); TABLE gate").close());
-      pastGate(() -> {
-        var _ = session.execute("WITH w AS (INSERT INTO unread VALUES (3)) TABLE gate");
-        session.query("SELECT 1");
-      });
+      // Without the write, closing would cancel the sleep. It would never cancel a lock wait.
+      session.execute("SELECT 1; INSERT INTO unread VALUES (2); SELECT pg_sleep(0.1)").close();
+      var _ = session.execute("WITH w AS (INSERT INTO unread VALUES (3)) SELECT pg_sleep(0.1)");
       SqlResult duplicate = session.execute("INSERT INTO unread VALUES (1)");
       assertThatThrownBy(duplicate::close).hasMessageContaining("duplicate key");
       session.execute("WITH q AS (SELECT pg_sleep(600)) TABLE q;").close();
@@ -157,7 +154,7 @@ class SqlClientIT {
         """
         CREATE TABLE paid (n int PRIMARY KEY); CREATE SEQUENCE receipts;
         CREATE FUNCTION pay(n int) RETURNS int LANGUAGE plpgsql
-          AS $$ BEGIN PERFORM FROM gate; INSERT INTO paid VALUES (n); RETURN n; END $$;
+          AS $$ BEGIN PERFORM * FROM gate; INSERT INTO paid VALUES (n); RETURN n; END $$;
         CREATE VIEW paying AS SELECT pay(3)
         """);
     try (SqlSession session = sql.open()) {
@@ -558,7 +555,7 @@ class SqlClientIT {
     assertThat(sql.query(running, "%" + sleep)).isEmpty();
     // It outlasts a later call's timeout.
     pastGate(
-        () -> assertThat(hasty.withoutDeadline().query("SELECT count(*) FROM gate")).hasSize(1),
+        () -> assertThat(hasty.withoutDeadline().query("TABLE gate")).hasSize(1),
         () ->
             assertThat(failureOf(() -> hasty.query(sleep)))
                 .isInstanceOf(Failure.DeadlineExceeded.class));
