@@ -8,6 +8,7 @@ import io.halcyon.cli.Run;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.cli.shell.Shell;
 import io.halcyon.client.WriteOptions;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.HalcyonTest;
 import java.io.ByteArrayInputStream;
@@ -132,6 +133,31 @@ class KvCommandsIT {
       assertThat(halcyon("kv", "export", "--prefix", "port/", copy.toString()).code()).isZero();
       assertThat(copy).hasSameTextualContentAs(file);
     }
+  }
+
+  @Test
+  void anExportMayBeStale() {
+    for (String key : List.of("stale/a", "stale/b", "stale/c")) {
+      assertThat(halcyon("kv", "put", key, "1").code()).isZero();
+    }
+
+    Eventually.isEqualTo(
+        "the exported keys",
+        () -> {
+          Run export = halcyon("kv", "export", "--prefix=stale/", "--max-staleness=1ms", "-");
+          assertThat(export.code()).as(export.err()).isZero();
+          return export.out().lines().map(line -> line.replaceAll(".*stale/(.).*", "$1")).toList();
+        },
+        List.of("a", "b", "c"));
+  }
+
+  @Test
+  void aRefusedExportLeavesTheFileAlone() throws IOException {
+    Path file = Files.writeString(directory.resolve("earlier.jsonl"), "earlier");
+
+    assertThat(halcyon("kv", "export", "--at=1", file.toString()).code()).isEqualTo(1);
+
+    assertThat(file).hasContent("earlier");
   }
 
   /// There are more leases than one page has.

@@ -5,9 +5,11 @@ import io.halcyon.cli.output.Progress;
 import io.halcyon.cli.transfer.ExportFormat;
 import io.halcyon.cli.transfer.Exporter;
 import io.halcyon.client.Entry;
+import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.Leases.LeasedKeys;
 import io.halcyon.client.ReadOptions;
 import io.halcyon.client.Scan;
+import io.halcyon.client.ScanPage;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.ByteBuffer;
@@ -17,7 +19,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,13 +66,13 @@ final class ExportCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     ExportFormat chosen = format == null ? ExportFormat.of(file) : format;
-    Scan all = range.scan(options).pageSize(PAGE_PAIRS);
-    ReadOptions asked = read.options(options);
+    Scan scan = range.scan(options).options(read.options(options)).pageSize(PAGE_PAIRS);
     try (var lease = options.connect();
-        var progress = new Progress(context.terminal(), "records");
-        Writer writer = open()) {
-      LeasedKeys leased = lease.client().leases().keys(range.keys(options), asked);
-      Scan scan = all.options(ReadOptions.at(leased.timestamp()));
+        var progress = new Progress(context.terminal(), "records")) {
+      HalcyonClient client = lease.client();
+      ScanPage first = client.scanPage(scan.pageSize(1), new byte[0]);
+      ReadOptions snapshot = ReadOptions.at(first.readTimestamp());
+      LeasedKeys leased = client.leases().keys(range.keys(options), snapshot);
       Map<ByteBuffer, Long> deadlines = new HashMap<>();
       leased
           .keys()
@@ -77,10 +81,14 @@ final class ExportCommand implements Callable<Integer> {
       boolean expiryColumn =
           chosen != ExportFormat.JSONL
               && (!deadlines.isEmpty()
-                  || anyExpires(lease.client().scan(scan.keysOnly()).iterator()));
+                  || anyExpires(client.scan(scan.options(snapshot).keysOnly()).iterator()));
       Iterator<Entry> pairs =
-          lease.client().scan(scan).stream().map(pair -> withDeadline(pair, deadlines)).iterator();
-      Exporter.Result result = Exporter.run(pairs, chosen, expiryColumn, writer, progress);
+          entries(client, scan, first).map(pair -> withDeadline(pair, deadlines)).iterator();
+      Exporter.Result result;
+      // Only now, so that a refused export leaves an earlier file alone.
+      try (Writer writer = open()) {
+        result = Exporter.run(pairs, chosen, expiryColumn, writer, progress);
+      }
       Duration took = progress.elapsed();
       progress.clear();
       context
@@ -91,6 +99,21 @@ final class ExportCommand implements Callable<Integer> {
               result.pairs(), ByteCount.show(result.bytes()), took.toMillis() / 1000.0);
       return 0;
     }
+  }
+
+  /// Returns the entries of a scan in the snapshot of its first page.
+  private static Stream<Entry> entries(HalcyonClient client, Scan scan, ScanPage first) {
+    if (!(scan.options() instanceof ReadOptions.MaxStaleness)) {
+      return client.scan(scan.options(ReadOptions.at(first.readTimestamp()))).stream();
+    }
+    // Only a page's token lets followers serve a given snapshot.
+    return Stream.iterate(
+            Optional.of(first),
+            Optional::isPresent,
+            page ->
+                page.filter(each -> !each.isLast())
+                    .map(each -> client.scanPage(scan, each.nextPageToken())))
+        .flatMap(page -> page.orElseThrow().entries().stream());
   }
 
   /// A file holds no leases, so a leased pair expires at its lease's deadline, as in a backup.
