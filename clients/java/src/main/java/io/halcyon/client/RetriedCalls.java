@@ -118,7 +118,8 @@ final class RetriedCalls {
                     request,
                     limited ? Math.min(left, designedNanos + adaptive.nanos(sent)) : left,
                     session.traceparent());
-        if (designedNanos > 0 && attempts < session.retry().attemptsMax()) {
+        if (designedNanos + adaptive.nanos(sent) > adaptive.floorNanos()
+            && attempts < session.retry().attemptsMax()) {
           session.failIfLost(router, answer);
         }
         R response = await(answer);

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 /// | Event | New state |
 /// |---|---|
 /// | a call fails at a healthy router | `SUSPECT` |
-/// | a probe fails, or is unanswered for the attempt timeout | `DOWN` |
+/// | a probe fails, or is unanswered for too long | `DOWN` |
 /// | a probe succeeds during the quarantine that follows either | `SUSPECT` |
 /// | a probe succeeds later | `HEALTHY` |
 ///
@@ -46,9 +46,6 @@ final class RouterHealth {
 
     /// Runs a task later, unless the client is closed.
     void schedule(Duration delay, Runnable task);
-
-    /// Returns how long a router may take to answer.
-    long attemptTimeoutNanos();
   }
 
   private enum State {
@@ -77,6 +74,7 @@ final class RouterHealth {
   }
 
   private final List<Router> routers;
+  private final Duration silenceMax;
   private final Duration tick;
   private final Environment environment;
 
@@ -86,9 +84,12 @@ final class RouterHealth {
   @GuardedBy("this")
   private boolean ticking;
 
-  RouterHealth(int count, Duration attemptTimeout, Environment environment) {
+  /// @param silenceMax for a probe. Unlike an attempt's timeout it never grows, because a call that
+  ///   waits for a lock says nothing about its router
+  RouterHealth(int count, Duration silenceMax, Environment environment) {
+    this.silenceMax = silenceMax;
     this.routers = IntStream.range(0, count).mapToObj(ignored -> new Router()).toList();
-    Duration part = attemptTimeout.dividedBy(TICKS_PER_ATTEMPT);
+    Duration part = silenceMax.dividedBy(TICKS_PER_ATTEMPT);
     this.tick = part.compareTo(TICK_MAX) < 0 ? part : TICK_MAX;
     this.environment = environment;
   }
@@ -196,12 +197,12 @@ final class RouterHealth {
   }
 
   private void onTick() {
-    long timeoutNanos = environment.attemptTimeoutNanos();
     boolean more;
     synchronized (this) {
       ticks++;
       for (Router router : routers) {
-        if (router.probing && (ticks - router.probedTick) * tick.toNanos() >= timeoutNanos) {
+        if (router.probing
+            && (ticks - router.probedTick) * tick.toNanos() >= silenceMax.toNanos()) {
           onDown(router, true);
         }
       }
@@ -236,7 +237,7 @@ final class RouterHealth {
       }
     }
     // The ticks find silence first. The deadline only makes way for a probe on a new connection.
-    Duration timeout = Duration.ofNanos(environment.attemptTimeoutNanos()).multipliedBy(2);
+    Duration timeout = silenceMax.multipliedBy(2);
     for (int index : due) {
       var ignored =
           environment

@@ -99,7 +99,8 @@ final class Session implements AutoCloseable {
                 OVERLOAD_RETRY));
     this.channels = new RouterChannels(config.addresses(), loops);
     this.health =
-        new RouterHealth(config.addresses().size(), config.retry().attemptTimeout(), new Probes());
+        new RouterHealth(
+            config.addresses().size(), Duration.ofNanos(attemptTimeout.floorNanos()), new Probes());
     this.routers = new Routers(config, loops, health, requestClock);
     this.watches = new WatchStreams(channels);
     this.spareLoop = new SpareLoop(config);
@@ -380,11 +381,6 @@ final class Session implements AutoCloseable {
       } catch (RejectedExecutionException closedMeanwhile) {
         return; // no call is left that needs a router
       }
-    }
-
-    @Override
-    public long attemptTimeoutNanos() {
-      return attemptTimeout.nanos(nowNanos());
     }
   }
 

@@ -62,7 +62,7 @@ final class UnaryRun<Q, R, T> implements Session.Call {
                 call.request(),
                 Math.max(Session.ATTEMPT_NANOS_MIN, nanos),
                 traceparent);
-    if (bulk && attempts < session.retry().attemptsMax()) {
+    if (nanos > session.attemptTimeout().floorNanos() && attempts < session.retry().attemptsMax()) {
       session.failIfLost(router, answer);
     }
     var ignored =

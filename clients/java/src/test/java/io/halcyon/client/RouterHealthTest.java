@@ -32,11 +32,6 @@ class RouterHealthTest implements RouterHealth.Environment {
     timers.add(task);
   }
 
-  @Override
-  public long attemptTimeoutNanos() {
-    return ATTEMPT.toNanos();
-  }
-
   private void tick(int times) {
     for (int i = 0; i < times && !timers.isEmpty(); i++) {
       assertThat(timers).hasSize(1);
