@@ -8,11 +8,13 @@ import io.halcyon.proto.v1.SqlCancel;
 import io.halcyon.proto.v1.SqlEnd;
 import io.halcyon.proto.v1.SqlRequest;
 import io.halcyon.proto.v1.SqlResponse;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The responses to one request of a SQL session. Only the session's thread may use it, but any
 /// thread may call {@link #cancel} and {@link #markUnread}.
 final class SqlAnswer {
+  private static final Set<String> PREPARATIONS = Set.of("BEGIN", "START TRANSACTION", "SET");
 
   private final SqlSession session;
   private final SqlStream stream;
@@ -30,7 +32,9 @@ final class SqlAnswer {
   /// The value of [SqlSession#commits] when the request was sent.
   private final long commitsBefore;
 
-  private boolean completedAny;
+  /// Whether a statement has completed that does more than prepare a transaction.
+  private boolean completedWork;
+
   private boolean onlyRowsLost;
   private boolean abandoned;
   private boolean over;
@@ -83,7 +87,7 @@ final class SqlAnswer {
         }
         case DONE -> {
           if (session.completed(response.getDone().getTag())) {
-            completedAny = true;
+            completedWork |= !PREPARATIONS.contains(response.getDone().getTag());
             return response;
           }
         }
@@ -106,7 +110,7 @@ final class SqlAnswer {
 
   private SqlException failed(SqlException error) {
     if (error.isRefusal()) {
-      session.failover().onRefused(!mayChange || (!completedAny && SqlText.commitsAtOnce(sql)));
+      session.failover().onRefused(!mayChange || (!completedWork && SqlText.commitsAtOnce(sql)));
     }
     return error;
   }

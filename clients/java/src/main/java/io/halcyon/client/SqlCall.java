@@ -160,13 +160,13 @@ final class SqlCall<T> {
         if (!undone) {
           throw e;
         }
-        if (attempt == 0 && !deadline.isSet() && e.failure().equals(RouterHealth.LOST)) {
-          connectUntil = afterTimeout(); // a statement without a deadline may have outlasted it
-        }
         lost = e;
       } finally {
         end();
         pool.putBack(taken);
+      }
+      if (attempt == 0 && !deadline.isSet()) {
+        connectUntil = afterTimeout(); // a statement without a deadline may have outlasted it
       }
       if (!pause(attempt, connectUntil)) {
         throw session.isClosed() ? new HalcyonException(Session.CLOSED, lost) : lost;

@@ -10,7 +10,9 @@ final class SqlText {
       Set.of("COMMIT", "END", "ROLLBACK", "ABORT", "SAVEPOINT", "RELEASE");
   private static final Set<String> COMMITS = Set.of("COMMIT", "END");
   private static final Set<String> COMMIT_AT_ONCE =
-      Set.of("SELECT", "INSERT", "UPDATE", "DELETE", "MERGE", "WITH", "COMMIT", "END");
+      Set.of(
+          "SELECT VALUES TABLE WITH INSERT UPDATE DELETE MERGE NOTIFY EXPLAIN SHOW SET BEGIN START COMMIT END"
+              .split(" "));
   private static final Set<String> SCOPES = Set.of("LOCAL", "SESSION");
 
   private final String sql;
@@ -64,7 +66,8 @@ final class SqlText {
   /// Returns whether the text's first statement commits all its changes at once, or none. A
   /// procedure or a schema change may commit in steps.
   static boolean commitsAtOnce(String sql) {
-    return COMMIT_AT_ONCE.contains(new SqlText(sql).nextWord());
+    SqlText text = new SqlText(sql);
+    return sql.startsWith("(", text.at) || COMMIT_AT_ONCE.contains(text.nextWord());
   }
 
   private String nextWord() {

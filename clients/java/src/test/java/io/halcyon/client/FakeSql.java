@@ -91,6 +91,9 @@ class FakeSql extends SqlGrpc.SqlImplBase {
           send(SqlResponse.newBuilder().setDone(SqlDone.newBuilder().setTag("BEGIN")));
         }
         inTransaction = sql.equals("BEGIN") || (inTransaction && !sql.matches("COMMIT|ROLLBACK"));
+        if (sql.startsWith("BEGIN; INSERT")) {
+          send(SqlResponse.newBuilder().setDone(SqlDone.newBuilder().setTag("BEGIN")));
+        }
         if (sql.contains("COMMIT")) {
           send(SqlResponse.newBuilder().setDone(SqlDone.newBuilder().setTag("COMMIT")));
         }

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A client of two routers. The one that gets the first call is cut off at that moment: it leaves
 /// the call unanswered, and reports that it does not serve.
@@ -141,14 +143,23 @@ class LostRouterIT {
     assertThat(calls).hasSize(1);
   }
 
-  @Test
-  void aRefusedWriteMoves() {
-    sql.forEach(each -> each.refuses = text -> text.startsWith("UPDATE") && !cut.getAndSet(true));
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "UPDATE t SET n = 1",
+        "NOTIFY news",
+        "(SELECT 1)",
+        "EXPLAIN SELECT 1",
+        "TABLE t;",
+        "SET LOCAL a.b = 1; INSERT INTO t VALUES (1)",
+        "BEGIN; INSERT INTO t VALUES (1); END"
+      })
+  void aRefusedTextThatHasCommittedNothingMoves(String refused) {
+    sql.forEach(each -> each.refuses = text -> text.equals(refused) && !cut.getAndSet(true));
 
-    client.sql().update("UPDATE t SET n = 1");
+    client.sql().update(refused);
 
-    assertThat(sql)
-        .allSatisfy(each -> assertThat(each.received).containsOnlyOnce("UPDATE t SET n = 1"));
+    assertThat(sql).allSatisfy(each -> assertThat(each.received).containsOnlyOnce(refused));
   }
 
   @Test
