@@ -2,7 +2,6 @@ package io.halcyon.chaos.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.chaos.agent.Patches.Patch;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.classfile.ClassFile;

@@ -53,24 +53,6 @@ final class Patches implements ClassFileTransformer {
 
   private static final int USELESS = 70;
 
-  /// The transformation of one class.
-  record Patch(Set<String> methods, CodeTransform change) {
-    /// Returns the patched class file, or null if there is nothing to change.
-    byte @Nullable [] applyTo(byte[] bytes) {
-      byte[] patched = transform(bytes, change);
-      // Rebuilding a method can change its bytes even if its code stays the same.
-      return Arrays.equals(patched, transform(bytes, CodeBuilder::with)) ? null : patched;
-    }
-
-    private byte[] transform(byte[] bytes, CodeTransform code) {
-      ClassFile classes = ClassFile.of();
-      return classes.transformClass(
-          classes.parse(bytes),
-          ClassTransform.transformingMethodBodies(
-              method -> methods.contains(method.methodName().stringValue()), code));
-    }
-  }
-
   /// By the classes' internal names.
   private final Map<String, Patch> patches = new LinkedHashMap<>();
 
