@@ -16,6 +16,8 @@
     <dependency><groupId>io.halcyon</groupId><artifactId>core</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>raft-storage</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>sql</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.halcyon</groupId><artifactId>checker</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.halcyon</groupId><artifactId>chaos</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -37,6 +37,9 @@ public final class Network {
 
   private final Set<ShardCall> unanswered = Collections.synchronizedSet(new LinkedHashSet<>());
 
+  private volatile Consumer<Message> requestCarrier = Message::deliver;
+  private volatile Consumer<Message> responseCarrier = Message::deliver;
+
   Network(TestNodes nodes) {
     this.nodes = nodes;
   }
@@ -49,6 +52,12 @@ public final class Network {
   /// Holds the responses to requests that their shard has served.
   public Gate holdResponses(Predicate<ShardCall> filter) {
     return add(responseGates, filter);
+  }
+
+  /// Hands each message that no gate holds to a carrier, which delivers or drops it, now or later.
+  public void carryBy(Consumer<Message> requests, Consumer<Message> responses) {
+    requestCarrier = requests;
+    responseCarrier = responses;
   }
 
   private static Gate add(List<Gate> gates, Predicate<ShardCall> filter) {
@@ -97,9 +106,9 @@ public final class Network {
         };
   }
 
-  private static void pass(List<Gate> gates, Message message) {
+  private static void pass(List<Gate> gates, Consumer<Message> carrier, Message message) {
     if (gates.stream().noneMatch(gate -> gate.tryHold(message))) {
-      message.deliver();
+      carrier.accept(message);
     }
   }
 
@@ -141,7 +150,7 @@ public final class Network {
             unanswered.add(call);
             nodes.serve(call, sentHlc, this);
           };
-      pass(requestGates, new Message(call, delivery, this::lose));
+      pass(requestGates, requestCarrier, new Message(call, delivery, this::lose));
     }
 
     private void expireAfter(long nanos) {
@@ -188,7 +197,7 @@ public final class Network {
                 handler.failed(new Failure.ClockSkew("the node's clock is too far ahead"), true);
               }
             };
-        pass(responseGates, new Message(call, () -> end(arrival), this::lose));
+        pass(responseGates, responseCarrier, new Message(call, () -> end(arrival), this::lose));
       }
     }
 

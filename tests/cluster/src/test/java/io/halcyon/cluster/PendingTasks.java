@@ -2,14 +2,24 @@ package io.halcyon.cluster;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Predicate;
 
 /// Counts the tasks that are queued or running on the nodes' thread and the routers' event loops.
 /// Thread-safe.
 final class PendingTasks {
   private int count;
+  private volatile Predicate<Runnable> taker = _ -> false;
+
+  /// Offers all later tasks to `taker` first. Those that it takes are not counted.
+  void offerTo(Predicate<Runnable> taker) {
+    this.taker = taker;
+  }
 
   /// @throws RejectedExecutionException if the executor has stopped
   void execute(Executor executor, Runnable task) {
+    if (taker.test(task)) {
+      return;
+    }
     add(1);
     try {
       executor.execute(() -> {

@@ -3,10 +3,13 @@ package io.halcyon.cluster;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.TreeSet;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 
 /// The time of all routers and nodes of a [TestCluster], and their timers.
 ///
@@ -19,7 +22,7 @@ public final class TestClock implements PhysicalClock {
 
   record Timer(long dueNanos, long order, Runnable handOver) {}
 
-  private final long originMicros = SystemClock.INSTANCE.wallMicros();
+  private volatile long originMicros = SystemClock.INSTANCE.wallMicros();
   private final PendingTasks pending;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
@@ -91,13 +94,31 @@ public final class TestClock implements PhysicalClock {
     pending.awaitNone();
   }
 
+  /// Gives a scheduler control of a cluster that has not started. The clock stands at `origin`, and
+  /// the tasks of nodes and event loops are offered to `taker`, which returns whether it runs them.
+  public void takeOver(Instant origin, Predicate<Runnable> taker) {
+    pending.offerTo(taker);
+    change(() -> {
+      paused = true;
+      nanos = 0;
+      originMicros = ChronoUnit.MICROS.between(Instant.EPOCH, origin);
+    });
+  }
+
+  /// Moves a paused clock to its next timer, but not beyond `limitNanos` of [#monotonicNanos]. Does
+  /// not wait for the timer's work.
+  public void skipToNextTimer(long limitNanos) {
+    change(() ->
+        nanos = timers.isEmpty() ? limitNanos : Math.min(limitNanos, timers.first().dueNanos()));
+  }
+
   private void change(Runnable update) {
     lock.lock();
     try {
       var _ = monotonicNanos();
       update.run();
       handOverDue();
-      changed.signal();
+      wakeTimerThread();
     } finally {
       lock.unlock();
     }
@@ -112,7 +133,7 @@ public final class TestClock implements PhysicalClock {
       if (delay == 0) {
         handOver.run();
       } else if (timers.add(timer) && timers.first().equals(timer)) {
-        changed.signal();
+        wakeTimerThread();
       }
       return timer;
     } finally {
@@ -126,6 +147,12 @@ public final class TestClock implements PhysicalClock {
       timers.remove(timer);
     } finally {
       lock.unlock();
+    }
+  }
+
+  private void wakeTimerThread() {
+    if (!paused || stopped) {
+      changed.signal();
     }
   }
 

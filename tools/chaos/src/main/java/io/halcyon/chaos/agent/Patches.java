@@ -1,8 +1,6 @@
 package io.halcyon.chaos.agent;
 
 import java.io.File;
-import java.lang.classfile.ClassFile;
-import java.lang.classfile.ClassTransform;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.CodeElement;
 import java.lang.classfile.CodeTransform;
@@ -17,7 +15,6 @@ import java.lang.instrument.Instrumentation;
 import java.nio.channels.FileChannel;
 import java.nio.file.OpenOption;
 import java.security.ProtectionDomain;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
