@@ -7,9 +7,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,6 +29,7 @@ public final class Hooks {
   private final Scheduler scheduler;
   private final long seed;
   private final AtomicLong coordinators = new AtomicLong();
+  private final AtomicLong notifications = new AtomicLong();
 
   // One for each calling method, so that a draw that only a JVM's first run makes shifts no other.
   private final Map<String, RandomGenerator> generators = new HashMap<>();
@@ -43,6 +46,7 @@ public final class Hooks {
   static List<Site> sites() {
     String randomness = "core.runtime.Randomness";
     String leases = "sql.engine.catalog.LeaseEnvironment$1";
+    String sequences = "sql.engine.sequence.Sequences$WaitQueue";
     Class<?> threads = Thread.Builder.OfVirtual.class;
     return List.of(
         Site.calls("router.txn.BlockingTxnClient", CompletableFuture.class, "get", "get"),
@@ -53,8 +57,15 @@ public final class Hooks {
         Site.calls("core.testing.Eventually", LockSupport.class, "parkNanos", "poll"),
         Site.calls("sql.engine.lock.LockWaitTimeout", CountDownLatch.class, "await", "await"),
         Site.calls("sql.engine.catalog.CatalogCache", ReentrantLock.class, "tryLock", "tryLock"),
+        Site.calls(sequences, Object.class, "wait", "awaitNotification"),
+        Site.calls(sequences, Object.class, "notifyAll", "notifyWaiters"),
         Site.calls(leases, ReentrantLock.class, "lock", "lock"),
         Site.calls(leases, threads, "start", "start"),
+        Site.calls("sql.storage.LeaseRenewer", threads, "start", "start"),
+        Site.calls("sql.storage.LeaseRenewer", Semaphore.class, "tryAcquire", "tryAcquire"),
+        Site.calls("sql.storage.LeaseRenewer", LockSupport.class, "parkNanos", "park"),
+        Site.calls(
+            "router.audit.AuditWriter", CompletableFuture.class, "completeOnTimeout", "noTimeout"),
         Site.calls("router.access.Access", ReentrantLock.class, "lock", "lock"),
         Site.calls("router.access.Access", threads, "start", "start"),
         Site.calls("sql.catalog.store.StatisticsCache", threads, "start", "start"),
@@ -97,6 +108,36 @@ public final class Hooks {
     Scheduler.ofThread()
         .ifPresent(turns -> turns.await(() -> latch.getCount() == 0, unit.toNanos(time)));
     return latch.await(Scheduler.ofThread().isPresent() ? 0 : time, unit);
+  }
+
+  public static boolean tryAcquire(Semaphore permits, long time, TimeUnit unit)
+      throws InterruptedException {
+    Scheduler.ofThread()
+        .ifPresent(turns -> turns.await(() -> permits.availablePermits() > 0, unit.toNanos(time)));
+    return permits.tryAcquire(Scheduler.ofThread().isPresent() ? 0 : time, unit);
+  }
+
+  @SuppressWarnings("WaitNotInLoop") // the caller loops
+  public static void awaitNotification(Object monitor, long millis) throws InterruptedException {
+    Optional<Scheduler> turns = Scheduler.ofThread();
+    if (turns.isEmpty()) {
+      monitor.wait(millis);
+      return;
+    }
+    AtomicLong notifications = current().notifications;
+    long before = notifications.get();
+    turns.orElseThrow().awaitIn(monitor, () -> notifications.get() != before);
+  }
+
+  public static void notifyWaiters(Object monitor) {
+    current().notifications.incrementAndGet();
+    monitor.notifyAll();
+  }
+
+  /// A thread waits for the audit log within its turn, however slow the machine is.
+  public static <T> CompletableFuture<T> noTimeout(
+      CompletableFuture<T> future, T value, long time, TimeUnit unit) {
+    return Scheduler.ofThread().isPresent() ? future : future.completeOnTimeout(value, time, unit);
   }
 
   @SuppressWarnings("LockNotBeforeTry") // the caller unlocks

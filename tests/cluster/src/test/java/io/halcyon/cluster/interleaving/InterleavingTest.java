@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// `-Dhalcyon.interleaving.seeds=N` runs N seeds of each scenario, in any tier.
 class InterleavingTest {
   private static final int SEEDS = 8;
-  private static final int MUTANT_SEEDS_MAX = 40;
+  private static final int MUTANT_SEEDS_MAX = 4;
 
   private static final PatchedClasses CLASSES =
       new PatchedClasses(
@@ -67,7 +67,12 @@ class InterleavingTest {
   }
 
   private static boolean isDetected(Mutant mutant, long seed) throws Exception {
-    return mutant.isDetectedBy(CLASSES.run(new Plan(mutant.scenario(), seed, mutant)));
+    Outcome o = CLASSES.run(new Plan(mutant.scenario(), seed, mutant));
+    System.out.println(
+        "DEBUG " + mutant + " " + seed + " " + o.trace().size() + " " + o.violations());
+    java.nio.file.Files.write(
+        java.nio.file.Path.of("target/" + mutant + seed + ".trace"), o.trace());
+    return mutant.isDetectedBy(o);
   }
 
   @Test

@@ -7,11 +7,11 @@ public enum Mutant {
   /// A query that found nothing is not replayed.
   EMPTY_RESULT_NOT_RECORDED(Scenario.SERIALIZABLE, 1, "violates strict serializability"),
   /// A query is replayed only up to its last row.
-  END_OF_SCAN_NOT_RECORDED(Scenario.SERIALIZABLE, 1, "violates strict serializability"),
+  END_OF_SCAN_NOT_RECORDED(Scenario.SERIALIZABLE, 2, "violates strict serializability"),
   /// A statement that failed and was rolled back is not replayed.
   FAILED_STATEMENT_NOT_REPLAYED(Scenario.SERIALIZABLE, 1, "violates strict serializability"),
   /// A commit whose outcome is unknown is replayed.
-  AMBIGUOUS_COMMIT_REPLAYED(Scenario.UNANSWERED_COMMITS, 1, "duplicate elements"),
+  AMBIGUOUS_COMMIT_REPLAYED(Scenario.UNANSWERED_COMMITS, 2, "duplicate elements"),
   /// A later attempt keeps its sequence value although it has read a row with a greater one.
   RETRY_KEEPS_SEQUENCE_VALUE(Scenario.LEDGER, 1, "read the balance"),
   /// An upsert locks the index entry before the row.

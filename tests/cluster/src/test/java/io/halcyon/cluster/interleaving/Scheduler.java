@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.concurrent.BlockingQueue;
@@ -115,6 +116,18 @@ final class Scheduler {
     }
   }
 
+  /// As [#await], for a thread in its turn that holds a monitor, which others can take meanwhile.
+  void awaitIn(Object monitor, BooleanSupplier condition) throws InterruptedException {
+    Member member = Objects.requireNonNull(MEMBER.get());
+    member.ready = condition;
+    member.monitor = monitor;
+    turnEnded.release();
+    while (!member.turn.tryAcquire()) {
+      monitor.wait();
+    }
+    member.monitor = null;
+  }
+
   /// Waits for a condition, but no longer than a simulated time.
   void await(BooleanSupplier condition, long nanosMax) {
     if (isInControl() && !condition.getAsBoolean()) {
@@ -162,7 +175,7 @@ final class Scheduler {
   }
 
   private void giveTurn(Member member) throws InterruptedException {
-    member.turn.release();
+    member.wake();
     if (!turnEnded.tryAcquire(TURN_MAX.toSeconds(), TimeUnit.SECONDS)) {
       var stuck = new AssertionError(member.thread + " does not end its turn");
       stuck.setStackTrace(member.thread.getStackTrace());
@@ -185,7 +198,7 @@ final class Scheduler {
       }
     }
     clock.resume();
-    members.forEach(member -> member.turn.release());
+    members.forEach(Member::wake);
   }
 
   private synchronized void releaseIfIdle() {
@@ -201,6 +214,7 @@ final class Scheduler {
     private final Semaphore turn = new Semaphore(0);
     private final Thread thread;
     private BooleanSupplier ready = () -> true;
+    private volatile @Nullable Object monitor;
 
     Member(Thread.Builder builder, Runnable work) {
       this.thread = builder.unstarted(() -> run(work));
@@ -208,6 +222,16 @@ final class Scheduler {
 
     Scheduler scheduler() {
       return Scheduler.this;
+    }
+
+    void wake() {
+      Object awaited = monitor;
+      turn.release();
+      if (awaited != null) {
+        synchronized (awaited) {
+          awaited.notifyAll();
+        }
+      }
     }
 
     private void run(Runnable work) {
