@@ -7,8 +7,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// A client that runs one transaction at a time. It retries at different routers with the same
-/// request id until it learns that the transaction has committed. It never retries a transaction
-/// that its router replays.
+/// request id until it learns that the transaction has committed.
 final class TxnClient {
   private static final int STATUS_REQUESTS = 3;
 
@@ -63,18 +62,12 @@ final class TxnClient {
     if (!stopped) {
       RandomGenerator random = cluster.scheduler().random();
       TxnStalls stalls = context.stalls();
-      if (context.ledger() != null) {
-        run(TxnLedger.program(nextRequest(), random));
-      } else if (context.upserting()) {
-        run(TxnUpserts.program(context, nextRequest(), random));
-      } else if (stalls != null && random.nextInt(4) > 0) {
+      if (stalls != null && random.nextInt(4) > 0) {
         run(stalls.program(nextRequest(), random));
       } else if (!context.colocation().groups().isEmpty() && random.nextInt(3) == 0) {
         run(context.colocation().program(nextRequest(), random));
       } else if (context.writingMany() && random.nextBoolean()) {
         run(TxnProgram.large(nextRequest(), context.keysOfLarge(), random));
-      } else if (context.replaying() && random.nextInt(4) > 0) {
-        run(TxnReplay.program(nextRequest(), context.locking(), random));
       } else if (context.lockingFirst() && random.nextBoolean()) {
         run(TxnLockFirst.program(context, nextRequest(), random));
       } else if (context.lockingKeys() && random.nextInt(5) > 0) {
@@ -106,21 +99,15 @@ final class TxnClient {
     attempts++;
     long attempt = attempts;
     TxnRouter router = router();
-    boolean[] delivered = {false};
     cluster
         .network()
         .send(
             router.process(),
-            () -> {
-              // A session that replays has a connection, which delivers no duplicates.
-              if (!delivered[0] || !replays(program)) {
-                delivered[0] = true;
+            () ->
                 router.run(
                     program,
                     result ->
-                        cluster.network().send(process, () -> onResult(program, attempt, result)));
-              }
-            });
+                        cluster.network().send(process, () -> onResult(program, attempt, result))));
     cluster.scheduler().after(timeout(), process, () -> retry(program, attempt));
   }
 
@@ -140,19 +127,9 @@ final class TxnClient {
   }
 
   private void retry(TxnProgram program, long attempt) {
-    if (!program.equals(current) || attempts != attempt) {
-      return;
-    }
-    if (replays(program)) {
-      current = null;
-      next();
-    } else {
+    if (attempts == attempt) {
       attempt(program);
     }
-  }
-
-  private static boolean replays(TxnProgram program) {
-    return program.onConflict() == TxnProgram.OnConflict.REPLAY;
   }
 
   private void onResult(TxnProgram program, long attempt, TxnResult result) {

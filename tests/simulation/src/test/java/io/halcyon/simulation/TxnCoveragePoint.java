@@ -39,7 +39,7 @@ public enum TxnCoveragePoint {
   /// Another attempt of the same request had committed.
   SUPERSEDED,
   DEADLOCK,
-  /// A replay or retry was part of a deadlock in a run without faults.
+  /// A retry was part of a deadlock in a run without faults.
   DEADLOCK_AFTER_RESTART,
   RESTARTED,
   AMBIGUOUS,
@@ -47,10 +47,6 @@ public enum TxnCoveragePoint {
   /// A transaction exceeded its lifetime.
   TIMEOUT,
   ROUTER_CRASHED,
-  /// A transaction committed after a replay.
-  REPLAY_COMMITTED,
-  /// A replay gave another result than the client had seen.
-  REPLAY_DIVERGED,
   /// Keys have moved to the other shard.
   MOVED,
   /// A move of keys was aborted.
@@ -69,7 +65,6 @@ public enum TxnCoveragePoint {
     return switch (this) {
       case LOCK_LOST -> TxnScenario.LOCK_MODES;
       case DIRECT_READ, OPERATIONS_GROUPED -> TxnScenario.ONE_ROUND_READS;
-      case REPLAY_COMMITTED, REPLAY_DIVERGED -> TxnScenario.REPLAYS;
       case DEADLOCK_AFTER_RESTART -> TxnScenario.STALLS;
       case TWO_PHASE_COMMIT -> TxnScenario.SPILLS;
       case MOVED, MOVE_UNDONE -> TxnScenario.MOVES;

@@ -35,8 +35,7 @@ final class TxnDriver {
 
   private final TxnSimulationContext context;
   private final TxnProgram program;
-  private final @Nullable TxnReplay replay;
-  private Coordinator coordinator;
+  private final Coordinator coordinator;
   private final TxnRouting routing;
   private final long bornNanos;
   private final LongSupplier routerHlc;
@@ -77,16 +76,6 @@ final class TxnDriver {
     this.program = program;
     this.coordinator = coordinator;
     this.routing = routing;
-    this.replay =
-        program.onConflict() == TxnProgram.OnConflict.REPLAY ? new TxnReplay(context, this) : null;
-  }
-
-  @Nullable TxnReplay replay() {
-    return replay;
-  }
-
-  void continueWith(Coordinator next) {
-    coordinator = next;
   }
 
   TxnProgram program() {
@@ -212,10 +201,6 @@ final class TxnDriver {
     inProgress = true;
   }
 
-  void commandEnded() {
-    inProgress = false;
-  }
-
   /// Returns whether a command is in progress.
   boolean inProgress() {
     return inProgress;
@@ -265,11 +250,7 @@ final class TxnDriver {
         return null;
       }
     }
-    TxnCommand command = command();
-    if (replay != null) {
-      replay.onCommand(command);
-    }
-    return command;
+    return command();
   }
 
   private void locked(TxnResult.Locked locked) {
@@ -398,7 +379,7 @@ final class TxnDriver {
     committing = true;
     commitNanos = context.nowNanos();
     boolean remember = !context.hasMutation(TxnMutation.FORGET_REFUSED_REQUEST);
-    if (program.onConflict() != TxnProgram.OnConflict.RESTART) {
+    if (program.isProbe()) {
       return new TxnCommand.Commit(report(), remember);
     }
     long snapshot = seen.stream().mapToLong(Seen::readAt).max().orElse(0);
@@ -424,10 +405,6 @@ final class TxnDriver {
     Value value = program.value(coordinator.id(), step);
     written.put(key, value);
     deleted.remove(key);
-    TxnLedger ledger = context.ledger();
-    if (ledger != null) {
-      ledger.onWrite(this, value);
-    }
     return new TxnCommand.Put(key, value);
   }
 
@@ -488,7 +465,7 @@ final class TxnDriver {
   }
 
   /// Returns the keys and values of rows.
-  static String text(List<Row> rows) {
+  private static String text(List<Row> rows) {
     StringBuilder text = new StringBuilder();
     for (Row row : rows) {
       Value value = row.version().value();

@@ -180,18 +180,6 @@ public enum TxnMutation {
   /// An erasure removes commit records without waiting for older intents.
   ERASE_DESPITE_INTENTS(TxnScenario.ERASURES, 20),
 
-  /// A replay's results are not compared with those that the client has seen.
-  REPLAY_NOT_COMPARED(TxnScenario.REPLAYS, 2),
-  /// A read that found nothing is not replayed.
-  EMPTY_RESULT_NOT_RECORDED(TxnScenario.REPLAYS, 3),
-  /// A scan is replayed only up to its last row.
-  END_OF_SCAN_NOT_RECORDED(TxnScenario.REPLAYS, 23),
-  /// The reads of a statement that failed and was rolled back are not replayed.
-  FAILED_STATEMENT_NOT_REPLAYED(TxnScenario.REPLAYS, 1),
-  /// A later attempt keeps its sequence value although it has read a row with a greater one.
-  RETRY_KEEPS_SEQUENCE_VALUE(TxnScenario.LEDGER, 1),
-  /// A commit whose outcome is unknown is replayed.
-  AMBIGUOUS_COMMIT_REPLAYED(TxnScenario.REPLAYS, 56),
   /// The write of a new key is not validated, although the commit does not verify its lock either.
   INSERT_TRUSTS_ITS_LOCK(TxnScenario.KEY_LOCKS, 43),
   /// A commit ignores its minimum commit timestamp.
@@ -247,10 +235,8 @@ public enum TxnMutation {
   REFUSED_READ_NOT_RESENT(TxnScenario.BASIC, 1),
   /// Liveness: a lock keeps the id of the attempt that took it, although a later one holds it.
   INHERITED_LOCK_NAMES_EARLIER_ATTEMPT(TxnScenario.STALLS, 9),
-  /// Liveness: replays and retries do not report which transactions they wait for.
+  /// Liveness: retries do not report which transactions they wait for.
   WAITS_OF_LATER_ATTEMPTS_UNSEEN(TxnScenario.STALLS, 4),
-  /// Liveness: an upsert locks the index entry before the row.
-  UPSERT_LOCKS_ENTRY_FIRST(TxnScenario.UPSERTS, 1),
   /// Liveness: a leader closes the timestamp that a distant commit has reserved.
   CLOSING_IGNORES_RESERVATIONS(TxnScenario.SLOW_LINKS, 1),
   /// R1: the source serves moving keys until the ring assigns them to the target.

@@ -52,8 +52,6 @@ final class TxnOracle {
   private final Map<Key, Intent> intents = new TreeMap<>();
   private final Map<TxnId, TxnOutcome> decided = new HashMap<>();
   private final Map<RequestId, RequestOutcome> requests = new HashMap<>();
-  // For the request of each replay, the client's request.
-  private final Map<RequestId, RequestId> replayed = new HashMap<>();
   private final Set<OnKey> resolved = new HashSet<>();
   // The keys that a shard owned when it stored an attempt's marker.
   private final Set<OnKey> marked = new HashSet<>();
@@ -227,14 +225,9 @@ final class TxnOracle {
     return new TxnReferenceModel.Written(writer, Optional.ofNullable(put.value()));
   }
 
-  /// Records that a replay continues a client's request under a new id.
-  void replays(RequestId original, RequestId replay) {
-    replayed.put(replay, original);
-  }
-
-  /// T3: at most one attempt or replay of a request commits.
+  /// T3: at most one attempt of a request commits.
   private void requestEnds(RequestId request, RequestOutcome outcome) {
-    RequestOutcome before = requests.put(replayed.getOrDefault(request, request), outcome);
+    RequestOutcome before = requests.put(request, outcome);
     check(before == null || before.equals(outcome), "two effects of one request", outcome);
   }
 
@@ -415,10 +408,6 @@ final class TxnOracle {
             driver);
         history.committed(driver, committed.at());
         locks.committed(driver, committed.at());
-        TxnLedger ledger = context.ledger();
-        if (ledger != null) {
-          ledger.onCommit(driver, committed.at());
-        }
       }
     }
   }

@@ -100,7 +100,7 @@ final class TxnProbes {
             anchor(steps),
             Isolation.SERIALIZABLE,
             steps,
-            TxnProgram.OnConflict.FAIL);
+            /* isProbe= */ true);
     long shownAtBegin = cluster.oracle().shownMax();
     running.add(probe);
     router.run(

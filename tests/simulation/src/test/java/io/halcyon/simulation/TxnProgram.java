@@ -19,18 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// A client's transaction: a list of steps, some of which depend on earlier reads.
 ///
 /// @param anchor the anchor key, which all attempts share
+/// @param isProbe whether it must not have a conflict, and so ends at one instead of running again
 record TxnProgram(
-    RequestId request, Key anchor, Isolation isolation, List<Step> steps, OnConflict onConflict) {
-  /// What the session does after a conflict.
-  enum OnConflict {
-    /// It runs the program again, and the client sees only the last attempt.
-    RESTART,
-    /// It replays the commands without the client's knowledge: see {@link TxnReplay}.
-    REPLAY,
-    /// It ends, because the program is a probe that must not have a conflict.
-    FAIL
-  }
-
+    RequestId request, Key anchor, Isolation isolation, List<Step> steps, boolean isProbe) {
   /// One step of a program.
   sealed interface Step {
     /// Issues a command unchanged.
@@ -68,11 +59,7 @@ record TxnProgram(
   }
 
   TxnProgram(RequestId request, Key anchor, Isolation isolation, List<Step> steps) {
-    this(request, anchor, isolation, steps, OnConflict.RESTART);
-  }
-
-  boolean isProbe() {
-    return onConflict == OnConflict.FAIL;
+    this(request, anchor, isolation, steps, false);
   }
 
   /// Returns the key of a program that is a single operation; null if it is a transaction.

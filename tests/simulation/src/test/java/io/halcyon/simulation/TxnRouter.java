@@ -1,7 +1,6 @@
 package io.halcyon.simulation;
 
 import io.halcyon.core.id.NodeId;
-import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.coordinator.Coordinator;
@@ -34,7 +33,6 @@ final class TxnRouter {
   private final TxnSimulationContext context;
   private final int number;
   private SimulatedProcess process = new SimulatedProcess();
-  // A session that replays may have several coordinators, of which all but the last only clean up.
   private final Map<Coordinator, TxnDriver> drivers = new LinkedHashMap<>();
   private final Map<TxnDriver, Consumer<TxnResult>> clients = new HashMap<>();
   private final Map<ShardId, NodeId> leader = new HashMap<>();
@@ -98,27 +96,15 @@ final class TxnRouter {
       return;
     }
     TxnRouting routing = new TxnRouting(context, this::ring);
-    Coordinator coordinator = begin(program, program.request(), name, routing);
+    var start =
+        new Coordinator.Start(program.request(), name, program.anchor(), program.isolation(), 0);
+    Coordinator coordinator = new Coordinator(context.coordinators(), routing, start, millis());
     TxnDriver driver =
         new TxnDriver(
             context, program, coordinator, routing, cluster.scheduler().now(), () -> hlcSeen);
     drivers.put(coordinator, driver);
     clients.put(driver, client);
     issue(coordinator, driver, driver.next(null));
-  }
-
-  private Coordinator begin(TxnProgram program, RequestId request, long name, TxnRouting routing) {
-    var start = new Coordinator.Start(request, name, program.anchor(), program.isolation(), 0);
-    return new Coordinator(context.coordinators(), routing, start, millis());
-  }
-
-  /// Continues a session in a new transaction, which shards cannot relate to the earlier one.
-  private void beginAgain(TxnDriver driver) {
-    long name = cluster.scheduler().random().nextLong(1L << 40);
-    RequestId request = new RequestId(-name, 1, VirtualClock.EPOCH_MILLIS + millis());
-    context.oracle().replays(driver.program().request(), request);
-    driver.continueWith(begin(driver.program(), request, name, driver.routing()));
-    drivers.put(driver.coordinator(), driver);
   }
 
   /// Returns whether every request and its cleanup have finished.
@@ -167,10 +153,7 @@ final class TxnRouter {
 
   /// Randomly abandons a transaction, as a router does when its client disconnects.
   private void giveUpAtTimes(Coordinator coordinator, TxnDriver driver) {
-    if (drivers.containsKey(coordinator)
-        && coordinator.equals(driver.coordinator())
-        && driver.inProgress()
-        && context.givesUp(0.1)) {
+    if (drivers.containsKey(coordinator) && driver.inProgress() && context.givesUp(0.1)) {
       boolean deserts = coordinator.mayStillCommit() || cluster.scheduler().chance(0.5);
       input(
           coordinator,
@@ -223,24 +206,7 @@ final class TxnRouter {
     TxnStalls stalls = context.stalls();
     if (stalls != null) {
       stalls.onResult(coordinator, driver, result);
-      if (context.upserting()) {
-        TxnUpserts.onResult(driver, result);
-      }
     }
-    TxnReplay replay = driver.replay();
-    switch (replay == null ? new TxnReplay.Deliver(result) : replay.onResult(result)) {
-      case TxnReplay.Deliver(TxnResult seen) -> deliverResult(coordinator, driver, seen);
-      case TxnReplay.Issue(TxnCommand command, boolean inNewTransaction) -> {
-        driver.commandEnded();
-        if (inNewTransaction) {
-          beginAgain(driver);
-        }
-        issueLater(driver.coordinator(), driver, command);
-      }
-    }
-  }
-
-  private void deliverResult(Coordinator coordinator, TxnDriver driver, TxnResult result) {
     TxnCommand next = driver.next(result);
     if (next != null) {
       issueLater(coordinator, driver, next);

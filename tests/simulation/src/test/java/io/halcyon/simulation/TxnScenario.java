@@ -37,14 +37,8 @@ enum TxnScenario {
   FOLLOWER_READS(10),
   /// Slow links, slow nodes and a watch.
   SLOW_LINKS(20),
-  /// Routers replay transactions.
-  REPLAYS(35),
-  /// Replays and retries hold locks for long, and nothing fails.
+  /// Retries hold locks for long, and nothing fails.
   STALLS(20),
-  /// Transactions number their rows from a sequence, and keep the numbers across attempts.
-  LEDGER(10),
-  /// Upserts and updates lock one row and its index entry, and nothing fails.
-  UPSERTS(10),
   /// Some or all keys are in colocation groups, which move between the shards.
   COLOCATION(40),
   /// `READ_COMMITTED` statements lock their row before they read it.
@@ -82,10 +76,7 @@ enum TxnScenario {
       case ERASURES -> features.erasures();
       case FOLLOWER_READS -> features.followerReads();
       case SLOW_LINKS -> features.slowLinks();
-      case REPLAYS -> features.replays();
       case STALLS -> features.stalls();
-      case LEDGER -> features.ledger();
-      case UPSERTS -> features.upserts();
       case COLOCATION -> features.colocation();
       case LOCK_FIRST -> features.lockFirst();
     }
@@ -228,34 +219,9 @@ enum TxnScenario {
       oneIn(7, context::spill);
     }
 
-    void replays() {
-      context.replay();
-      oneIn(2, context::holdRows);
-      oneIn(3, context::move);
-      if (seed % 5 == 0) {
-        context.abandonAtRandom();
-      } else {
-        oneIn(4, context::handOver);
-      }
-    }
-
     void stalls() {
       context.omitFaults();
       context.lock();
-      context.replay();
-      oneIn(2, context::holdRows);
-    }
-
-    void ledger() {
-      context.keepLedger();
-      oneIn(3, context::move);
-      oneIn(4, context::abandonAtRandom);
-    }
-
-    void upserts() {
-      context.omitFaults();
-      context.lockKeys();
-      context.upsert();
       oneIn(2, context::holdRows);
     }
 

@@ -53,15 +53,12 @@ final class TxnSimulationContext {
   private boolean probing;
   private boolean watched;
   private boolean hasLatency;
-  private boolean replaying;
   private final Map<TxnCoveragePoint, Integer> coverage = new EnumMap<>(TxnCoveragePoint.class);
   private final List<TxnRouter> routers = new ArrayList<>();
   private final TxnRing ring = new TxnRing(KEYS);
   private TxnRing.Version first = ring.current();
   private @Nullable TxnSplit split;
   private @Nullable TxnStalls stalls;
-  private @Nullable TxnLedger ledger;
-  private boolean upserting;
   private TxnColocation colocation = TxnColocation.NONE;
 
   TxnSimulationContext(SimulatedCluster cluster, Set<TxnMutation> mutations) {
@@ -149,15 +146,6 @@ final class TxnSimulationContext {
     abandoning = true;
   }
 
-  /// Makes routers replay most transactions after a conflict: see {@link TxnReplay}.
-  void replay() {
-    replaying = true;
-  }
-
-  boolean replaying() {
-    return replaying;
-  }
-
   /// Leaves out all faults, and checks for stalls: see {@link TxnStalls}.
   void omitFaults() {
     stalls = new TxnStalls(this, cluster.scheduler());
@@ -167,24 +155,6 @@ final class TxnSimulationContext {
   /// Returns null in a run with faults, and once the liveness check may add one.
   @Nullable TxnStalls stalls() {
     return calm ? null : stalls;
-  }
-
-  /// Makes all clients append to a ledger: see {@link TxnLedger}.
-  void keepLedger() {
-    ledger = new TxnLedger(this);
-  }
-
-  @Nullable TxnLedger ledger() {
-    return ledger;
-  }
-
-  /// Makes all clients change one row: see {@link TxnUpserts}.
-  void upsert() {
-    upserting = true;
-  }
-
-  boolean upserting() {
-    return upserting;
   }
 
   /// Enables erasures: see {@link TxnErasure}.

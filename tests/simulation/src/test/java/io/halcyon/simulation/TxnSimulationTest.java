@@ -57,8 +57,6 @@ class TxnSimulationTest {
       case SLOW_LINKS -> new long[] {2248};
       // A request that had left the retry window restarted without end.
       case LOCK_FIRST -> new long[] {4};
-      // An attempt kept the lock of an index entry, but not that of its row, after a failed commit.
-      case UPSERTS -> new long[] {5, 7};
       default -> new long[] {};
     };
   }

@@ -65,17 +65,11 @@ final class TxnStalls {
           new Step.Say(new TxnCommand.Lock(List.of(key), LockMode.EXCLUSIVE, WaitPolicy.WAIT)));
       steps.add(new Step.Write(key));
     }
-    boolean replays = random.nextBoolean();
-    if (!replays) {
+    if (random.nextBoolean()) {
       // The second lock often moves the snapshot without validating the first row.
       steps.add(new Step.Say(new TxnCommand.CheckReads(0)));
     }
-    return new TxnProgram(
-        request,
-        TxnProgram.any(random),
-        Isolation.SERIALIZABLE,
-        steps,
-        replays ? TxnProgram.OnConflict.REPLAY : TxnProgram.OnConflict.RESTART);
+    return new TxnProgram(request, TxnProgram.any(random), Isolation.SERIALIZABLE, steps);
   }
 
   /// Returns a session's delay before its next command.
