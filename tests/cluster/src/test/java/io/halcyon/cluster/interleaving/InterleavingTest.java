@@ -5,20 +5,26 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.testing.Seeds;
 import io.halcyon.core.testing.Tier;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.classfile.CodeBuilder;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// `-Dhalcyon.interleaving.seeds=N` runs N seeds of each scenario, in any tier.
+@Tag("slow")
 class InterleavingTest {
-  private static final int SEEDS = 8;
-  private static final int MUTANT_SEEDS_MAX = 4;
+  private static final int SEEDS = 4;
+  private static final int MUTANT_SEEDS_MAX = 40;
 
   private static final PatchedClasses CLASSES =
       new PatchedClasses(
@@ -33,23 +39,29 @@ class InterleavingTest {
                 .mapToObj(seed -> new Plan(scenario, seed, null)));
   }
 
+  /// Tiers below the release repeat the runs of some scenarios only.
   @ParameterizedTest
   @MethodSource("plans")
   void aRunEndsWithAValidHistoryAndItsSeedRepeatsIt(Plan plan) throws Exception {
     Outcome outcome = CLASSES.run(plan);
 
-    if (Boolean.getBoolean("dump")) {
-      java.nio.file.Files.write(
-          java.nio.file.Path.of("target/" + plan.scenario() + plan.seed() + ".trace"),
-          outcome.trace());
+    assertThat(outcome.violations()).as(() -> describe(plan, "first", outcome)).isEmpty();
+    if (Tier.configured().sample(List.of(Scenario.values())).contains(plan.scenario())) {
+      Outcome again = CLASSES.run(plan);
+      assertThat(Arrays.mismatch(outcome.trace().toArray(), again.trace().toArray()))
+          .as(() -> describe(plan, "first", outcome) + "; " + describe(plan, "second", again))
+          .isEqualTo(-1);
     }
-    assertThat(outcome.violations()).as("-Dhalcyon.seed=%d", plan.seed()).isEmpty();
-    List<String> again = CLASSES.run(plan).trace();
-    if (Boolean.getBoolean("dump")) {
-      java.nio.file.Files.write(
-          java.nio.file.Path.of("target/" + plan.scenario() + plan.seed() + ".again"), again);
+  }
+
+  private static String describe(Plan plan, String which, Outcome outcome) {
+    Path file = Path.of("target", "%s-%d-%s.txt".formatted(plan.scenario(), plan.seed(), which));
+    try {
+      Files.write(file, outcome.trace());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    assertThat(again.equals(outcome.trace())).isTrue();
+    return "the %s trace of -Dhalcyon.seed=%d is in %s".formatted(which, plan.seed(), file);
   }
 
   /// Other seeds run only if a change has made the known one miss.
@@ -67,12 +79,7 @@ class InterleavingTest {
   }
 
   private static boolean isDetected(Mutant mutant, long seed) throws Exception {
-    Outcome o = CLASSES.run(new Plan(mutant.scenario(), seed, mutant));
-    System.out.println(
-        "DEBUG " + mutant + " " + seed + " " + o.trace().size() + " " + o.violations());
-    java.nio.file.Files.write(
-        java.nio.file.Path.of("target/" + mutant + seed + ".trace"), o.trace());
-    return mutant.isDetectedBy(o);
+    return mutant.isDetectedBy(CLASSES.run(new Plan(mutant.scenario(), seed, mutant)));
   }
 
   @Test

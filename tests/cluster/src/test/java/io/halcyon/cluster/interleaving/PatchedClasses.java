@@ -68,9 +68,7 @@ final class PatchedClasses extends ClassLoader {
     if (changed != null) {
       return changed;
     }
-    // A module reads only the class path, while a loader would first search the JDK.
-    Module classPath = PatchedClasses.class.getModule();
-    try (InputStream in = classPath.getResourceAsStream(name.replace('.', '/') + ".class")) {
+    try (InputStream in = getParent().getResourceAsStream(name.replace('.', '/') + ".class")) {
       if (in == null) {
         throw new IllegalStateException("there is no class " + name);
       }

@@ -21,12 +21,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.random.RandomGenerator;
+import org.assertj.core.util.Throwables;
 
 /// One run on a new cluster: sessions perform a [Workload] under [Faults], in the turns that a
 /// [Scheduler] gives them. It works only if [PatchedClasses] has loaded it.
 public final class Run implements Callable<Outcome> {
   private static final int SESSIONS = 4;
   private static final int TRANSACTIONS_PER_SESSION = 15;
+  private static final String SPREAD = "WITH (placement = spread, key_blocks = off)";
   private static final Duration SIMULATED_TIME_MAX = Duration.ofMinutes(1);
 
   private final Scenario scenario;
@@ -67,14 +69,21 @@ public final class Run implements Callable<Outcome> {
         scheduler.startCluster(this::startCluster);
         Faults faults = new Faults(cluster, scheduler, shared.trace(), newRandom());
         var _ = scheduler.start(Thread.ofVirtual().name("main"), () -> perform(shared, faults));
-        List<String> violations =
-            scheduler.runUntil(() -> ended, SIMULATED_TIME_MAX)
-                ? check(recorder.history(), mutations.deadlocks())
-                : List.of("the run does not end");
-        return new Outcome(violations, shared.trace().lines());
+        return new Outcome(finish(shared, mutations), shared.trace().lines());
       } finally {
         scheduler.release();
       }
+    }
+  }
+
+  private List<String> finish(Session.Shared shared, Mutations mutations)
+      throws InterruptedException {
+    try {
+      return shared.scheduler().runUntil(() -> ended, SIMULATED_TIME_MAX)
+          ? check(shared.recorder().history(), mutations.deadlocks())
+          : List.of("the run does not end");
+    } catch (AssertionError e) {
+      return List.of(Throwables.getStackTrace(e));
     }
   }
 
@@ -114,7 +123,7 @@ public final class Run implements Callable<Outcome> {
     Scheduler scheduler = shared.scheduler();
     try (Session owner =
         new Session(shared, 0, SERIALIZABLE, newRandom(), cluster.directSession())) {
-      workload.createTables(owner, random.nextInt(4) > 0 ? "WITH (placement = spread)" : "");
+      workload.createTables(owner, random.nextInt(4) > 0 ? SPREAD : "");
       // Statements take other paths once the router has a catalog lease, some seconds after DDL.
       for (int seconds = random.nextInt(4) > 0 ? 6 : 0; seconds > 0; seconds--) {
         scheduler.sleep(Duration.ofSeconds(1).toNanos());
