@@ -82,7 +82,7 @@ public enum TxnMutation {
   /// A commit without writes does not validate the rows that a refresh has skipped.
   SKIPPED_ROWS_NOT_VALIDATED(TxnScenario.HELD_ROWS, 1),
   /// A session reports an error without validating the rows that a refresh has skipped.
-  SKIPPED_ROWS_NOT_CHECKED_BEFORE_ERROR(TxnScenario.STALLS, 6),
+  SKIPPED_ROWS_NOT_CHECKED_BEFORE_ERROR(TxnScenario.STALLS, 1),
   /// A patch's result is returned, but not stored with the request's outcome.
   PATCH_ANSWER_FORGOTTEN(TxnScenario.HELD_ROWS, 363),
   /// C1: a deposed leader serves a sequence from memory.

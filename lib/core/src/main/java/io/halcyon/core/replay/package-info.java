@@ -1,5 +1,5 @@
 /// The log from which a transaction is run again after a conflict (docs/internals/replay.md). It
-/// knows neither SQL nor threads, so that the simulation drives the same code as a session.
+/// knows neither SQL nor threads.
 @NullMarked
 package io.halcyon.core.replay;
 

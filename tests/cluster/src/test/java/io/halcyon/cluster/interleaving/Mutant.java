@@ -7,7 +7,7 @@ public enum Mutant {
   /// A query that found nothing is not replayed.
   EMPTY_RESULT_NOT_RECORDED(Scenario.SERIALIZABLE, 1, "violates strict serializability"),
   /// A query is replayed only up to its last row.
-  END_OF_SCAN_NOT_RECORDED(Scenario.SERIALIZABLE, 2, "violates strict serializability"),
+  END_OF_SCAN_NOT_RECORDED(Scenario.SERIALIZABLE, 1, "violates strict serializability"),
   /// A statement that failed and was rolled back is not replayed.
   FAILED_STATEMENT_NOT_REPLAYED(Scenario.SERIALIZABLE, 1, "violates strict serializability"),
   /// A commit whose outcome is unknown is replayed.
