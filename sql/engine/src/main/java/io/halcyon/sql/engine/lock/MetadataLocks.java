@@ -14,8 +14,8 @@ import io.halcyon.sql.storage.WaitTimer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,7 +47,7 @@ public final class MetadataLocks implements AutoCloseable {
   private final Storage storage;
   private final LockStrength strength;
   // The transactions, each with the locks that it holds.
-  private final Map<StorageTransaction, List<Integer>> lockHolders = new HashMap<>();
+  private final Map<StorageTransaction, List<Integer>> lockHolders = new LinkedHashMap<>();
   private final Set<Integer> held = new HashSet<>();
 
   public MetadataLocks(Storage storage, LockStrength strength) {
@@ -183,7 +183,7 @@ public final class MetadataLocks implements AutoCloseable {
 
   /// Releases the selected locks, and those that were acquired together with them.
   void release(Predicate<Integer> selected) {
-    for (var holder : Map.copyOf(lockHolders).entrySet()) {
+    for (var holder : new LinkedHashMap<>(lockHolders).entrySet()) {
       if (Lists.any(holder.getValue(), selected)) {
         holder.getKey().rollback();
         holder.getValue().forEach(held::remove);
@@ -195,7 +195,7 @@ public final class MetadataLocks implements AutoCloseable {
   /// Releases the locks that are not selected. The others are held throughout, so a lock stays if
   /// one that was acquired together with it cannot be acquired again.
   void retain(Predicate<Integer> selected) {
-    for (var holder : Map.copyOf(lockHolders).entrySet()) {
+    for (var holder : new LinkedHashMap<>(lockHolders).entrySet()) {
       List<Integer> kept = Lists.filter(holder.getValue(), selected);
       if (kept.size() < holder.getValue().size()) {
         try (MetadataLocks again = new MetadataLocks(storage, strength)) {
@@ -213,7 +213,7 @@ public final class MetadataLocks implements AutoCloseable {
   /// Gives the database's locks a holder of their own, so that no other lock's release ends them.
   /// One for which a move keeps waiting stays with its holder.
   void separateDatabaseLocks() {
-    for (var holder : Map.copyOf(lockHolders).entrySet()) {
+    for (var holder : new LinkedHashMap<>(lockHolders).entrySet()) {
       List<Integer> own = Lists.filter(holder.getValue(), MetadataLocks::isDatabaseLock);
       if (!own.isEmpty() && holder.getValue().size() > own.size()) {
         try (MetadataLocks again = new MetadataLocks(storage, strength)) {
