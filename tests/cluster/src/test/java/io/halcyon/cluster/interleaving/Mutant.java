@@ -5,7 +5,7 @@ public enum Mutant {
   /// A replay's results are not compared with those that the client has seen.
   REPLAY_NOT_COMPARED(Scenario.SERIALIZABLE, 1, "violates strict serializability"),
   /// A query that found nothing is not replayed.
-  EMPTY_RESULT_NOT_RECORDED(Scenario.SERIALIZABLE, 1, "violates strict serializability"),
+  EMPTY_RESULT_NOT_RECORDED(Scenario.SERIALIZABLE, 2, "violates strict serializability"),
   /// A query is replayed only up to its last row.
   END_OF_SCAN_NOT_RECORDED(Scenario.SERIALIZABLE, 1, "violates strict serializability"),
   /// A statement that failed and was rolled back is not replayed.

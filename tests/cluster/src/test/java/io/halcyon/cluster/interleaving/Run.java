@@ -36,7 +36,8 @@ public final class Run implements Callable<Outcome> {
   private final RandomGenerator random;
   private final TestCluster cluster = TestCluster.ofShards(2);
   private final Plan plan;
-  private int sessionsRunning;
+  private int sessionsOpened;
+  private int sessionsFinished;
   private boolean ended;
 
   public Run(Plan plan) {
@@ -129,13 +130,14 @@ public final class Run implements Callable<Outcome> {
         scheduler.sleep(Duration.ofSeconds(1).toNanos());
         owner.run("SELECT FROM pg_am LIMIT 0");
       }
-      if (scenario != Scenario.UPSERTS) {
-        faults.begin(scenario == Scenario.UNANSWERED_COMMITS ? 3 : 0);
-      }
       for (int number = 1; number <= SESSIONS; number++) {
         startSession(shared, number);
       }
-      scheduler.await(() -> sessionsRunning == 0);
+      scheduler.await(() -> sessionsOpened == SESSIONS);
+      if (scenario != Scenario.UPSERTS) {
+        faults.begin(scenario == Scenario.UNANSWERED_COMMITS ? 3 : 0);
+      }
+      scheduler.await(() -> sessionsFinished == SESSIONS);
       faults.end();
       workload.readAll(owner);
     }
@@ -145,15 +147,15 @@ public final class Run implements Callable<Outcome> {
   private void startSession(Session.Shared shared, int number) {
     Session.Level level = workload.levels().get((number - 1) % workload.levels().size());
     RandomGenerator own = newRandom();
-    sessionsRunning++;
     Runnable work =
         () -> {
           try (Session session = new Session(shared, number, level, own, cluster.directSession())) {
+            sessionsOpened++;
             for (int i = 0; i < TRANSACTIONS_PER_SESSION; i++) {
               workload.runTransaction(session);
             }
           }
-          sessionsRunning--;
+          sessionsFinished++;
         };
     var _ = shared.scheduler().start(Thread.ofVirtual().name("session " + number), work);
   }
