@@ -12,9 +12,11 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.node.cluster.ClusterView;
 import io.halcyon.node.membership.MembershipPort;
+import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.rpc.NodeEndpoints;
 import io.halcyon.node.rpc.ShardsService;
+import io.halcyon.node.system.HistoryRecords;
 import io.halcyon.node.system.ProtectedTimestampRecords;
 import io.halcyon.node.system.SystemSettingRecords;
 import io.halcyon.node.watch.WatchSink;
@@ -26,10 +28,12 @@ import io.halcyon.proto.internal.v1.HashReplicaRequest;
 import io.halcyon.proto.internal.v1.HashReplicaResponse;
 import io.halcyon.proto.internal.v1.HelloRequest;
 import io.halcyon.proto.internal.v1.HelloResponse;
+import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.internal.v1.LeaveRequest;
 import io.halcyon.proto.internal.v1.LeaveResponse;
 import io.halcyon.proto.internal.v1.MoveTokensRequest;
 import io.halcyon.proto.internal.v1.MoveTokensResponse;
+import io.halcyon.proto.internal.v1.NodeHistoryGrpc;
 import io.halcyon.proto.internal.v1.RegisterRequest;
 import io.halcyon.proto.internal.v1.RegisterResponse;
 import io.halcyon.proto.internal.v1.RenewLeaseRequest;
@@ -61,8 +65,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /// Serves the routers' gRPC calls to the nodes over Netty's in-process transport: the cluster
-/// state, clocks, watches, the relay between routers, and `ALTER SYSTEM`. Other calls of the Admin
-/// service fail as unimplemented.
+/// state, clocks, watches, the relay between routers, `ALTER SYSTEM`, and the records of
+/// protections and backups. Other administrative calls fail as unimplemented.
 final class ControlPlane implements AutoCloseable {
   private final TestNodes nodes;
   private final EventLoopGroup group =
@@ -88,7 +92,8 @@ final class ControlPlane implements AutoCloseable {
               .workerEventLoopGroup(group)
               .maxInboundMessageSize(ChannelConfig.DEFAULT.messageBytesMax())
               .executor(calls)
-              .addService(new Admin(host.node));
+              .addService(new Admin(host.node))
+              .addService(new History(host.node));
       NodeEndpoints.services(host, host).forEach(server::addService);
       servers.add(server.build().start());
     }
@@ -152,6 +157,25 @@ final class ControlPlane implements AutoCloseable {
             var _ = nodes.change(before -> ProtectedTimestampRecords.changed(before, request, now));
             return HoldHistoryResponse.getDefaultInstance();
           });
+    }
+  }
+
+  private final class History extends NodeHistoryGrpc.NodeHistoryImplBase {
+    private final TestNode node;
+
+    History(TestNode node) {
+      this.node = node;
+    }
+
+    @Override
+    public void changeHistory(HistoryChange change, StreamObserver<ClusterState> responses) {
+      long now = node.clock().physical().millis();
+      NodeEndpoints.respond(
+          responses,
+          () ->
+              nodes.change(before ->
+                  HistoryRecords.changed(
+                      before, change, now, ReplicaConfig.DEFAULT.protectionMax())));
     }
   }
 

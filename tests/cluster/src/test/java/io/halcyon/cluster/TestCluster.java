@@ -44,6 +44,7 @@ public final class TestCluster implements AutoCloseable, BeforeAllCallback, Afte
   private UnaryOperator<RouterConfig> routerSettings = UnaryOperator.identity();
   private boolean spreadsTables;
   private boolean grpc;
+  private boolean ports;
   private boolean backgroundWork;
   private @Nullable TestNodes nodes;
   private TestRouter.@Nullable Shared shared;
@@ -70,10 +71,16 @@ public final class TestCluster implements AutoCloseable, BeforeAllCallback, Afte
     return this;
   }
 
-  /// Lets routers serve gRPC on a loopback port, for [#client]. That is the cluster's only socket.
+  /// Lets routers serve gRPC on a loopback port, for [#client].
   public TestCluster withGrpc() {
     grpc = true;
     return this;
+  }
+
+  /// Lets routers serve PostgreSQL on a loopback port too, for commands and other programs.
+  public TestCluster withPorts() {
+    ports = true;
+    return withGrpc();
   }
 
   /// Starts the nodes and one router, and returns when SQL can run.
@@ -97,12 +104,20 @@ public final class TestCluster implements AutoCloseable, BeforeAllCallback, Afte
     nodes = opened;
     closers.push(opened);
     opened.start(name, shards, withoutGroupCommitDelay(ReplicaConfig.DEFAULT), clock);
+    onBackgroundWork(opened::startBackgroundWork);
     ControlPlane control = new ControlPlane(opened);
     closers.push(control);
     control.start();
     shared =
         new TestRouter.Shared(
-            name, clock, pending, new Network(opened), control, this::onBackgroundWork, grpc);
+            name,
+            clock,
+            pending,
+            new Network(opened),
+            control,
+            this::onBackgroundWork,
+            grpc,
+            ports);
     try (DirectSession session = addRouter().directSession()) {
       if (spreadsTables) {
         session.ok("ALTER SYSTEM SET default_table_placement = spread");
@@ -195,6 +210,16 @@ public final class TestCluster implements AutoCloseable, BeforeAllCallback, Afte
       closers.push(client);
     }
     return client;
+  }
+
+  /// Returns the first router's gRPC address as `host:port`. Needs [#withGrpc].
+  public String routerAddress() {
+    return router().process().grpcAddress();
+  }
+
+  /// Needs [#withPorts].
+  public String routerPostgresAddress() {
+    return router().process().postgresAddress();
   }
 
   public SqlClient sql() {

@@ -5,6 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.ClockConfig;
 import io.halcyon.core.hlc.HlcBound;
 import io.halcyon.core.hlc.HlcClock;
+import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.wire.OpRequest;
@@ -52,6 +53,7 @@ final class TestNode {
   private final FrameHandler frames;
   private final Watches watches;
   private final AtomicBoolean watched = new AtomicBoolean();
+  private final AtomicBoolean beating = new AtomicBoolean();
 
   TestNode(NodeId id, List<NodeId> members, TestNodes all, TestClock time) {
     this.id = id;
@@ -114,15 +116,29 @@ final class TestNode {
   Runnable watch(Replica replica, WatchedKeys keys, long afterTimestamp, WatchSink sink) {
     if (watched.compareAndSet(false, true)) {
       watches.pollOn(all.timer());
-      all.execute(this::keepFloorMoving);
+      startHeartbeats();
     }
     return all.call(() -> watches.watch(replica, floor, keys, afterTimestamp, sink));
   }
 
-  /// Stands in for the heartbeats between nodes, without which an idle watch reports no progress.
+  /// Stands in for the heartbeats between nodes, without which an idle shard resolves no timestamp
+  /// for a watch or a backup.
+  void startHeartbeats() {
+    if (beating.compareAndSet(false, true)) {
+      all.execute(this::keepFloorMoving);
+    }
+  }
+
   private void keepFloorMoving() {
     exchangeClocks(members);
     all.executeAfter(this::keepFloorMoving, HEARTBEAT_NANOS);
+  }
+
+  /// Refuses reads from before the GC window, as a node does from its start.
+  void collectGarbage(ReplicaConfig config) {
+    long now = clock.physical().millis();
+    long horizon = HlcTimestamp.packMillis(now - config.gcWindow().toMillis());
+    replicas.all().forEach(replica -> replica.store().gc().collectGarbage(horizon, 0));
   }
 
   void exchangeClocks(Collection<NodeId> asked) {

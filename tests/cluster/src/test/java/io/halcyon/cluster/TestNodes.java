@@ -158,6 +158,11 @@ final class TestNodes implements AutoCloseable {
     return nodes.get(number - 1);
   }
 
+  void startBackgroundWork() {
+    run(() -> nodes.forEach(node -> node.collectGarbage(ReplicaConfig.DEFAULT)));
+    nodes.forEach(TestNode::startHeartbeats);
+  }
+
   ClusterView view() {
     return view;
   }

@@ -43,7 +43,8 @@ public final class TestRouter implements AutoCloseable {
       Network network,
       ControlPlane control,
       Consumer<Runnable> background,
-      boolean grpc) {}
+      boolean grpc,
+      boolean ports) {}
 
   private final Shared shared;
   private final String name;
@@ -72,6 +73,9 @@ public final class TestRouter implements AutoCloseable {
 
   /// @param options the driver's, such as `user=ann`
   public String databaseUrl(String database, String... options) {
+    if (shared.ports()) {
+      return Jdbc.databaseUrl(router.postgresAddress(), database, options);
+    }
     // The driver ignores the address, because the factory's sockets are connected.
     return Jdbc.databaseUrl("127.0.0.1:1", database, options)
         + "&sslmode=disable&gssEncMode=disable&socketFactory=%s&socketFactoryArg=%s"
@@ -192,10 +196,10 @@ public final class TestRouter implements AutoCloseable {
   private static final class Environment implements RouterEnvironment, EventLoops.Substitutes {
     private final Shared shared;
     private final int number;
-    private final ServerSocket listener;
+    private final InMemoryListener listener;
     private @Nullable EventLoops loops;
 
-    Environment(Shared shared, int number, ServerSocket listener) {
+    Environment(Shared shared, int number, InMemoryListener listener) {
       this.shared = shared;
       this.number = number;
       this.listener = listener;
@@ -227,6 +231,10 @@ public final class TestRouter implements AutoCloseable {
 
     @Override
     public Optional<ServerSocket> postgresListener() {
+      if (shared.ports()) {
+        listener.close();
+        return Optional.empty();
+      }
       return Optional.of(listener);
     }
 

@@ -18,6 +18,7 @@
 /// | run SQL through pgjdbc | `session()`, `connect()`, `jdbcUrl(user)`, `router().databaseUrl(name)` |
 /// | run SQL on the caller's thread | `directSession()` |
 /// | use the Java client | `withGrpc()`, then `client()` or `sql()` |
+/// | run commands and other programs | `withPorts()`, then `routerAddress()` or `routerPostgresAddress()` |
 /// | have more routers | `addRouter()`, which has the same methods for sessions |
 /// | wait until a statement blocks | `JdbcSession.startWaiting`, `router().awaitBlocked(pid)` |
 /// | hold, drop or reorder messages | `network().holdRequests`, `holdResponses` |
@@ -36,8 +37,8 @@
 /// those leases, and a statement that waits for time hangs while the clock is paused.
 ///
 /// It has two fixed nodes and no system shard, so no splits, token moves, tablespaces, restarts of
-/// nodes, node reports, replication slots or backups. It has no TLS or HTTP. Nodes never collect
-/// garbage, expire keys or sweep intents, and logs stay in memory.
+/// nodes, node reports or erasures. It has no TLS or HTTP. Nodes collect garbage only once, when
+/// the background work starts. They never expire keys or sweep intents, and logs stay in memory.
 @NullMarked
 package io.halcyon.cluster;
 
