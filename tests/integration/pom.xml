@@ -13,6 +13,7 @@
   <dependencies>
     <dependency><groupId>io.halcyon</groupId><artifactId>cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>cli</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.halcyon</groupId><artifactId>cluster</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>core</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>raft-storage</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>sql</artifactId><type>test-jar</type><scope>test</scope></dependency>
