@@ -3,6 +3,7 @@ package io.halcyon.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.cli.Run;
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.testkit.EmbeddedCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,22 +21,26 @@ final class BackupCommands {
     return "--router=" + of.routerAddress();
   }
 
-  static Run restore(EmbeddedCluster into, Path from, String... more) {
+  static String router(TestCluster of) {
+    return "--router=" + of.routerAddress();
+  }
+
+  static Run restore(TestCluster into, Path from, String... more) {
     return restore(into, from.toString(), more);
   }
 
-  static Run restore(EmbeddedCluster into, String from, String... more) {
+  static Run restore(TestCluster into, String from, String... more) {
     List<String> words =
         new ArrayList<>(List.of("restore", router(into), "--from=" + from, "--patience=10s"));
     words.addAll(List.of(more));
     return halcyon(words.toArray(String[]::new));
   }
 
-  static String sql(EmbeddedCluster on, String statements) {
+  static String sql(TestCluster on, String statements) {
     return sql(on, "halcyon", statements);
   }
 
-  static String sql(EmbeddedCluster on, String database, String statements) {
+  static String sql(TestCluster on, String database, String statements) {
     Run run = halcyon("sql", router(on), "-d", database, "-o", "csv", "-e", statements);
     assertThat(run.err()).isEmpty();
     return run.out().lines().skip(1).reduce("", (a, b) -> a + b);

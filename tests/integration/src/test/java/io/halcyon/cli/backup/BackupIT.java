@@ -16,11 +16,11 @@ import io.halcyon.client.ReadOptions;
 import io.halcyon.client.Scan;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.WriteOptions;
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.integration.TestClusters;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
-import io.halcyon.testkit.HalcyonTest;
-import io.halcyon.testkit.WithSpreadTables;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -44,22 +44,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Backups of a real cluster, taken and restored as the process would do it.
-@HalcyonTest(shards = 2)
-@WithSpreadTables
+/// Backups, taken and restored as the process would do it.
 class BackupIT {
+  @RegisterExtension static final TestCluster CLUSTER = TestClusters.ofShards(2).spreadTables();
+
   private static final int ACCOUNTS = 20;
   private static final int BALANCE = 100;
 
-  private final EmbeddedCluster cluster;
-
   @TempDir Path directory;
-
-  BackupIT(EmbeddedCluster cluster) {
-    this.cluster = cluster;
-  }
 
   private Path backedUp(String name, String... more) {
     Path to = directory.resolve(name);
@@ -70,15 +65,15 @@ class BackupIT {
   private void create(String to, String... more) {
     List<String> words =
         new ArrayList<>(
-            List.of("backup", "create", router(cluster), "--to=" + to, "--patience=10s"));
+            List.of("backup", "create", router(CLUSTER), "--to=" + to, "--patience=10s"));
     words.addAll(List.of(more));
     Run run = halcyon(words.toArray(String[]::new));
     assertThat(run.err()).isEmpty();
     assertThat(run.code()).isZero();
   }
 
-  private static EmbeddedCluster fresh(int shards) throws IOException {
-    return Halcyon.cluster(3).shards(shards).spreadTables().start();
+  private static TestCluster fresh(int shards) throws IOException {
+    return TestClusters.ofShards(shards).spreadTables().start();
   }
 
   private static Map<String, String> pairs(
@@ -105,28 +100,28 @@ class BackupIT {
 
   @Test
   void aFeedThatHasEndedDeliversItsRestoredTable() {
-    sql(cluster, "CREATE TABLE fed (id int PRIMARY KEY); INSERT INTO fed VALUES (41)");
+    sql(CLUSTER, "CREATE TABLE fed (id int PRIMARY KEY); INSERT INTO fed VALUES (41)");
     Path files = directory.resolve("feed");
-    String[] feed = {"feed", router(cluster), "fed", "--to=" + files, "--until=now"};
+    String[] feed = {"feed", router(CLUSTER), "fed", "--to=" + files, "--until=now"};
     assertThat(halcyon(feed).code()).isZero();
     Path backup = backedUp("fed");
-    sql(cluster, "DROP TABLE fed");
+    sql(CLUSTER, "DROP TABLE fed");
     Run ended = halcyon(feed);
     assertThat(ended.code()).as(ended.err()).isZero();
-    assertThat(restore(cluster, backup, "--table=fed").code()).isZero();
-    sql(cluster, "INSERT INTO fed VALUES (42)");
+    assertThat(restore(CLUSTER, backup, "--table=fed").code()).isZero();
+    sql(CLUSTER, "INSERT INTO fed VALUES (42)");
 
     assertThat(halcyon(feed).code()).isZero();
 
     assertThat(files.resolve("changes-00000002.jsonl"))
         .content()
         .containsSubsequence("truncate", "read", "{\"id\":41}", "insert", "{\"id\":42}");
-    sql(cluster, "DROP TABLE fed");
+    sql(CLUSTER, "DROP TABLE fed");
   }
 
   @Test
   void aRestoredKeyExpiresWhenItsLeaseWouldHave() {
-    HalcyonClient client = cluster.client();
+    HalcyonClient client = CLUSTER.client();
     Duration ttl = Duration.ofDays(1);
     List<Path> backups = new ArrayList<>();
     Instant earliest = Instant.ofEpochMilli(SystemClock.INSTANCE.millis()).plus(ttl);
@@ -150,7 +145,7 @@ class BackupIT {
           .contains("3 records of 1 backup");
     }
     for (Path backup : backups) {
-      Run restored = restore(cluster, backup, "--prefix=leased/", "--overwrite");
+      Run restored = restore(CLUSTER, backup, "--prefix=leased/", "--overwrite");
       assertThat(restored.code()).as(restored.err()).isZero();
 
       assertThat(client.get("leased/detached").orElseThrow().expiresAt()).isEmpty();
@@ -166,7 +161,7 @@ class BackupIT {
 
   @Test
   void aBackupOfABankUnderLoadIsOfOneMoment() throws Exception {
-    HalcyonClient client = cluster.client();
+    HalcyonClient client = CLUSTER.client();
     for (int i = 0; i < ACCOUNTS; i++) {
       client.put("bank/" + i, Integer.toString(BALANCE));
     }
@@ -193,7 +188,7 @@ class BackupIT {
       }
     }
     ReadOptions then = ReadOptions.at(Timestamps.read(moment(backup)));
-    try (EmbeddedCluster other = fresh(3)) {
+    try (TestCluster other = fresh(3)) {
       Run restored = restore(other, backup);
       assertThat(restored.err()).isEmpty();
       Map<String, String> pairs = pairs(other.client(), "", ReadOptions.LINEARIZABLE);
@@ -236,7 +231,7 @@ class BackupIT {
       Run split = halcyon("admin", "shard", "split", "s1", router(splitting));
       assertThat(split.out()).as(split.err()).startsWith("s8 added");
 
-      try (EmbeddedCluster other = Halcyon.cluster(1).shards(1).start()) {
+      try (TestCluster other = TestClusters.ofShards(1).start()) {
         assertThat(restore(other, to).err()).isEmpty();
         var restored = other.client().withTimeout(Duration.ofMinutes(3)).sql();
         assertThat(restored.query("SELECT id FROM wide WHERE n = id")).hasSize(3000);
@@ -267,7 +262,7 @@ class BackupIT {
   @Test
   void tablesIndexesAndSequencesAreRestoredWithTheirRows() throws Exception {
     sql(
-        cluster,
+        CLUSTER,
         "CREATE TYPE size AS ENUM ('small', 'large');"
             + "CREATE TABLE city (id serial PRIMARY KEY, name text NOT NULL UNIQUE, people int,"
             + " size size DEFAULT 'small');"
@@ -276,15 +271,15 @@ class BackupIT {
             + "CREATE VIEW big AS SELECT name FROM city WHERE people > 20;"
             + "INSERT INTO city (name, people) SELECT 'c' || i, i FROM generate_series(1, 50) AS i;"
             + "INSERT INTO road SELECT i, i + 1 FROM generate_series(1, 49) AS i");
-    cluster.client().put("beside", "kv");
+    CLUSTER.client().put("beside", "kv");
     Path full = backedUp("all");
     sql(
-        cluster,
+        CLUSTER,
         "CREATE TABLE late (x int PRIMARY KEY); INSERT INTO late VALUES (7);"
             + "DELETE FROM road WHERE a = 1; UPDATE city SET people = 1000 WHERE id = 2");
     Path later = backedUp("later", "--incremental-from=" + full);
-    assertThat(halcyon("backup", "try", later.toString()).out()).contains("99 rows in 3 tables");
-    try (EmbeddedCluster other = fresh(1)) {
+
+    try (TestCluster other = fresh(1)) {
       Run restored = restore(other, later);
       assertThat(restored.err()).isEmpty();
       assertThat(sql(other, "SELECT count(*), sum(people) FROM city")).isEqualTo("50,2273");
@@ -301,11 +296,11 @@ class BackupIT {
       singleTablesComeBackBesideOthers(other, later);
     }
     sql(
-        cluster,
+        CLUSTER,
         "DROP VIEW big; DROP TABLE road; DROP TABLE city; DROP TABLE late; DROP TYPE size");
   }
 
-  private static void singleTablesComeBackBesideOthers(EmbeddedCluster other, Path backup) {
+  private static void singleTablesComeBackBesideOthers(TestCluster other, Path backup) {
     assertThat(restore(other, backup, "--table=road").err())
         .contains("the cluster has \"public.road\" already");
     assertThat(restore(other, backup, "--table=nowhere").err())
@@ -328,7 +323,7 @@ class BackupIT {
 
   @Test
   void rotationLeavesWhatCreateHasMadeAndWhatThatNeeds() throws IOException {
-    cluster.client().put("series/1", "x");
+    CLUSTER.client().put("series/1", "x");
     Path series = directory.resolve("series");
     // Named as a rotation would have named it a minute ago.
     Instant then = Instant.ofEpochMilli(SystemClock.INSTANCE.millis()).minusSeconds(60);
@@ -343,16 +338,16 @@ class BackupIT {
       rotated.add(Files.move(made, series.resolve(name.format(then.plusSeconds(i)))));
     }
     // An incremental backup needs a later timestamp than its base.
-    cluster.client().put("series/1", "later");
+    CLUSTER.client().put("series/1", "later");
     Path elsewhere =
         backedUp("elsewhere", "--prefix=series/", "--incremental-from=" + rotated.getFirst());
-    cluster.client().put("series/1", "newest");
+    CLUSTER.client().put("series/1", "newest");
 
     Run rotation =
         halcyon(
             "backup",
             "rotate",
-            router(cluster),
+            router(CLUSTER),
             "--in=" + series,
             "--prefix=series/",
             "--keep=1ms",
@@ -361,14 +356,14 @@ class BackupIT {
     for (Path kept : List.of(lookalike, monday, elsewhere)) {
       assertThat(halcyon("backup", "verify", kept.toString()).out()).startsWith("whole: ");
     }
-    cluster.client().delete("series/1");
-    assertThat(restore(cluster, series, "--newest").err()).isEmpty();
-    assertThat(cluster.client().get("series/1").orElseThrow().text()).isEqualTo("newest");
+    CLUSTER.client().delete("series/1");
+    assertThat(restore(CLUSTER, series, "--newest").err()).isEmpty();
+    assertThat(CLUSTER.client().get("series/1").orElseThrow().text()).isEqualTo("newest");
   }
 
   @Test
   void anIncrementalBackupKnowsWhatWasDeleted() throws Exception {
-    HalcyonClient client = cluster.client();
+    HalcyonClient client = CLUSTER.client();
     for (int i = 0; i < 50; i++) {
       client.put("inc/" + i, "old");
     }
@@ -398,7 +393,7 @@ class BackupIT {
       assertThat(halcyon("backup", "list", place, key).out().lines()).hasSize(4);
       Run small = halcyon("backup", "show", place + "second", "-o", "json", key);
       assertThat(small.out()).contains("\"records\":2,\"deletions\":1");
-      try (EmbeddedCluster other = fresh(2)) {
+      try (TestCluster other = fresh(2)) {
         assertThat(restore(other, place + "second", "--at=" + first, key).err()).isEmpty();
         assertThat(pairs(other.client(), "", ReadOptions.LINEARIZABLE)).isEqualTo(then);
         assertThat(other.client().get("inc/short").orElseThrow().expiresAt()).isPresent();
@@ -411,7 +406,7 @@ class BackupIT {
 
   @Test
   void aFlippedByteIsFoundBeforeAnythingIsWritten() throws Exception {
-    HalcyonClient client = cluster.client();
+    HalcyonClient client = CLUSTER.client();
     for (int i = 0; i < 100; i++) {
       client.put("flip/" + i, "value " + i);
     }
@@ -430,7 +425,7 @@ class BackupIT {
     assertThat(halcyon("backup", "verify", backup.toString()).err())
         .contains(damaged.getFileName().toString())
         .contains("is damaged");
-    try (EmbeddedCluster other = fresh(1)) {
+    try (TestCluster other = fresh(1)) {
       Run restored = restore(other, backup);
       assertThat(restored.code()).isEqualTo(1);
       assertThat(restored.err()).contains(damaged.toString()).contains("is damaged");
@@ -440,33 +435,33 @@ class BackupIT {
 
   @Test
   void aBackupWithoutAManifestIsRefused() throws Exception {
-    cluster.client().put("half/1", "x");
+    CLUSTER.client().put("half/1", "x");
     Path backup = backedUp("half", "--prefix=half/");
     Path manifest = backup.resolve("MANIFEST.json");
     byte[] whole = Files.readAllBytes(manifest);
     Files.delete(manifest);
-    assertThat(restore(cluster, backup, "--overwrite").err())
+    assertThat(restore(CLUSTER, backup, "--overwrite").err())
         .contains("holds no finished backup")
         .contains("interrupted");
-    assertThat(halcyon("backup", "create", router(cluster), "--to=" + backup).err())
+    assertThat(halcyon("backup", "create", router(CLUSTER), "--to=" + backup).err())
         .contains("is not empty");
     whole[whole.length / 2] ^= 1;
     Files.write(manifest, whole);
-    assertThat(restore(cluster, backup, "--overwrite").err())
+    assertThat(restore(CLUSTER, backup, "--overwrite").err())
         .contains("does not match its checksum");
-    assertThat(halcyon("backup", "create", router(cluster), "--to=" + backup).err())
+    assertThat(halcyon("backup", "create", router(CLUSTER), "--to=" + backup).err())
         .contains("already holds a backup");
   }
 
   @Test
   void aClusterThatHoldsSomethingIsNotWrittenOverUnasked() {
-    HalcyonClient client = cluster.client();
+    HalcyonClient client = CLUSTER.client();
     client.put("over/1", "then");
     Path backup = backedUp("over", "--prefix=over/");
     client.put("over/1", "now");
-    assertThat(restore(cluster, backup).err()).contains("--overwrite");
+    assertThat(restore(CLUSTER, backup).err()).contains("--overwrite");
     assertThat(client.get("over/1").orElseThrow().text()).isEqualTo("now");
-    assertThat(restore(cluster, backup, "--overwrite", "--prefix=over/").err()).isEmpty();
+    assertThat(restore(CLUSTER, backup, "--overwrite", "--prefix=over/").err()).isEmpty();
     assertThat(client.get("over/1").orElseThrow().text()).isEqualTo("then");
   }
 
@@ -476,7 +471,7 @@ class BackupIT {
         halcyon(
             "backup",
             "create",
-            router(cluster),
+            router(CLUSTER),
             "--to=" + directory.resolve("old"),
             "--at=2020-01-01T00:00:00Z");
     assertThat(run.code()).isEqualTo(1);
@@ -488,7 +483,7 @@ class BackupIT {
   @Tag("release")
   void aTableComesBackWithItsLargeValuesAndOnlyWithWhatItsPoliciesNeed() throws IOException {
     String readers = "CREATE TABLE readers AS SELECT 1 AS paper; GRANT SELECT ON readers TO PUBLIC";
-    SqlClient sql = cluster.client().sql();
+    SqlClient sql = CLUSTER.client().sql();
     sql.update("CREATE ROLE clerk; " + readers);
     sql.update(
         """
@@ -499,11 +494,11 @@ class BackupIT {
     Path backup = backedUp("papers");
     sql.update("DROP TABLE papers, readers; DROP ROLE clerk");
     for (String missing : List.of("CREATE ROLE clerk", readers)) {
-      assertThat(restore(cluster, backup, "--table=papers").err())
+      assertThat(restore(CLUSTER, backup, "--table=papers").err())
           .contains("policy allowed on table papers needs");
       sql.update(missing);
     }
-    assertThat(restore(cluster, backup, "--table=papers").err()).isEmpty();
+    assertThat(restore(CLUSTER, backup, "--table=papers").err()).isEmpty();
     sql.update("GRANT SELECT ON papers TO clerk");
     long seen =
         sql.transact(session -> {

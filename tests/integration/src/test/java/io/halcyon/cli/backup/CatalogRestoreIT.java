@@ -7,8 +7,8 @@ import static io.halcyon.cli.backup.BackupCommands.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.cli.Run;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
+import io.halcyon.cluster.TestCluster;
+import io.halcyon.integration.TestClusters;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,7 @@ class CatalogRestoreIT {
   @Test
   @Tag("release")
   void aTableComesWithWhatItsExpressionsAndDomainsName() throws Exception {
-    try (EmbeddedCluster own = Halcyon.cluster(1).shards(1).start()) {
+    try (TestCluster own = TestClusters.ofShards(1).start()) {
       sql(
           own,
           """
@@ -49,7 +49,7 @@ class CatalogRestoreIT {
   @Test
   @Tag("release")
   void aPartitionedTableComesWithItsPartitions() throws Exception {
-    try (EmbeddedCluster own = Halcyon.cluster(1).shards(1).start()) {
+    try (TestCluster own = TestClusters.ofShards(1).start()) {
       sql(
           own,
           "CREATE TABLE t (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE t1 PARTITION OF t FOR VALUES IN (1); CREATE TABLE rest PARTITION OF t DEFAULT; INSERT INTO t VALUES (1), (2)");
@@ -71,8 +71,8 @@ class CatalogRestoreIT {
   @Test
   @Tag("release")
   void databasesAreRestoredWholeAndTheirTablesOneByOne() throws Exception {
-    try (EmbeddedCluster source = Halcyon.cluster(1).shards(1).start();
-        EmbeddedCluster target = Halcyon.cluster(1).shards(1).start()) {
+    try (TestCluster source = TestClusters.ofShards(1).start();
+        TestCluster target = TestClusters.ofShards(1).start()) {
       sql(source, "CREATE DATABASE shop; CREATE TABLE t AS SELECT 'first' AS a");
       sql(source, "shop", "CREATE SCHEMA s; CREATE TABLE s.t AS SELECT 'shop' AS a");
       String function =
@@ -123,8 +123,8 @@ class CatalogRestoreIT {
   @Test
   @Tag("release")
   void aCatalogLargerThanAMessageIsRestoredWithItsGrants() throws Exception {
-    try (EmbeddedCluster source = Halcyon.cluster(1).shards(1).start();
-        EmbeddedCluster target = Halcyon.cluster(1).shards(1).start()) {
+    try (TestCluster source = TestClusters.ofShards(1).start();
+        TestCluster target = TestClusters.ofShards(1).start()) {
       for (int i = 0; i < 18; i++) {
         sql(
             source,
@@ -150,7 +150,7 @@ class CatalogRestoreIT {
   @Test
   void aTrialReadsEveryStoredRowAndARestoreBringsSystemSettingsBack() throws Exception {
     Path backup = directory.resolve("trial");
-    try (EmbeddedCluster source = Halcyon.cluster(1).shards(1).start()) {
+    try (TestCluster source = TestClusters.ofShards(1).start()) {
       sql(source, "CREATE DATABASE shop");
       sql(source, "CREATE DATABASE \"Closed \"\"one\"");
       sql(source, "Closed \"one", "CREATE TABLE old AS SELECT generate_series(1, 1000) AS n");
@@ -181,7 +181,7 @@ class CatalogRestoreIT {
     assertThat(tried.err()).isEmpty();
     assertThat(tried.out()).contains("1,423 rows in 4 tables of 3 databases");
 
-    try (EmbeddedCluster target = Halcyon.cluster(1).shards(1).start()) {
+    try (TestCluster target = TestClusters.ofShards(1).start()) {
       Run restored = restore(target, backup);
       assertThat(sql(target, "SELECT current_setting('TimeZone'), current_setting('pgaudit.log')"))
           .isEqualTo("Asia/Tokyo,write");

@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.cli.HalcyonCommand;
 import io.halcyon.cli.chaos.InProcessCommands;
+import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.Scan;
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.core.testing.SeededTest;
+import io.halcyon.integration.TestClusters;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
-import io.halcyon.testkit.HalcyonTest;
-import io.halcyon.testkit.WithSpreadTables;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -29,30 +30,29 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Continuous backups of a real cluster, and restores of their moments.
+/// Continuous backups, and restores of their moments.
 @Tag("smoke")
-@HalcyonTest(shards = 2)
-@WithSpreadTables
 class PointInTimeIT {
+  @RegisterExtension static final TestCluster CLUSTER = TestClusters.ofShards(2).spreadTables();
+
   private static final String DIGEST =
       "SELECT count(*), md5(string_agg(x::text, ',' ORDER BY id)) FROM %s x";
 
-  private final EmbeddedCluster cluster;
   @TempDir Path directory;
 
-  PointInTimeIT(EmbeddedCluster cluster) {
-    this.cluster = cluster;
-  }
+  private String router = CLUSTER.routerAddress();
+  private HalcyonClient client = CLUSTER.client();
 
   /// Returns what a command printed, or throws that.
-  private static String halcyon(EmbeddedCluster on, String... words) {
-    return new InProcessCommands(HalcyonCommand::line).run(on.routerAddress(), words).strip();
+  private static String halcyonAt(String address, String... words) {
+    return new InProcessCommands(HalcyonCommand::line).run(address, words).strip();
   }
 
   private String halcyon(String... words) {
-    return halcyon(cluster, words);
+    return halcyonAt(router, words);
   }
 
   private String sql(String database, String statements) {
@@ -84,9 +84,9 @@ class PointInTimeIT {
     return "--at=" + line.group(1);
   }
 
-  private static Map<String, String> pairs(EmbeddedCluster of) {
+  private static Map<String, String> pairs(HalcyonClient of) {
     Map<String, String> pairs = new TreeMap<>();
-    of.client().scan(Scan.prefix("kept/")).forEach(pair -> pairs.put(pair.keyText(), pair.text()));
+    of.scan(Scan.prefix("kept/")).forEach(pair -> pairs.put(pair.keyText(), pair.text()));
     return pairs;
   }
 
@@ -99,16 +99,15 @@ class PointInTimeIT {
             .matcher(halcyon("backup", "create", "--to=" + snapshot));
     assertThat(at.find()).isTrue();
     return new Moment(
-        "--at=" + at.group(1), snapshot, sql("seeded", DIGEST.formatted("t")), pairs(cluster));
+        "--at=" + at.group(1), snapshot, sql("seeded", DIGEST.formatted("t")), pairs(client));
   }
 
   private void writeSome(RandomGenerator random) {
     for (int i = 0; i < 3; i++) {
-      cluster.client().put("kept/" + random.nextInt(6), "v" + random.nextInt());
-      cluster.client().delete("kept/" + random.nextInt(12));
-      cluster
-          .client()
-          .put("expiring/" + random.nextInt(3), "v", Duration.ofMillis(1 + random.nextInt(2_000)));
+      client.put("kept/" + random.nextInt(6), "v" + random.nextInt());
+      client.delete("kept/" + random.nextInt(12));
+      client.put(
+          "expiring/" + random.nextInt(3), "v", Duration.ofMillis(1 + random.nextInt(2_000)));
     }
     sql(
         "seeded",
@@ -120,7 +119,7 @@ class PointInTimeIT {
             .formatted(random.nextInt(), 1 + random.nextInt(4), random.nextInt(5)));
   }
 
-  private void restartANode() {
+  private static void restartANode(EmbeddedCluster cluster) {
     try {
       cluster.node(1).stop();
       cluster.node(1).start();
@@ -133,6 +132,15 @@ class PointInTimeIT {
   @SeededTest(runs = 1)
   @Tag("release")
   void everyMomentOfAHistoryIsRestored(RandomGenerator random) throws IOException {
+    try (EmbeddedCluster cluster = Halcyon.cluster(3).shards(2).spreadTables().start()) {
+      router = cluster.routerAddress();
+      client = cluster.client();
+      restoreEveryMoment(cluster, random);
+    }
+  }
+
+  private void restoreEveryMoment(EmbeddedCluster cluster, RandomGenerator random)
+      throws IOException {
     sql("halcyon", "CREATE DATABASE seeded");
     sql("seeded", "CREATE TABLE t (id int PRIMARY KEY, n int, pad text)");
     List<Runnable> events = new ArrayList<>();
@@ -146,7 +154,7 @@ class PointInTimeIT {
         .forEach(statement -> events.add(() -> sql("seeded", statement)));
     events.add(2, () -> cluster.splitShard(1));
     events.add(4, () -> halcyon("admin", "shard", "add", "--throttle=1GiB", "--wait=3m"));
-    events.add(6, this::restartANode);
+    events.add(6, () -> restartANode(cluster));
     List<Moment> moments = new ArrayList<>();
     writeSome(random);
     round();
@@ -170,11 +178,18 @@ class PointInTimeIT {
     restore(chosen.at(), "--table=seeded.public.t", "--as=copy");
     assertThat(sql("seeded", DIGEST.formatted("copy"))).isEqualTo(chosen.rows());
     chosen = moments.get(random.nextInt(moments.size()));
-    try (EmbeddedCluster other = Halcyon.cluster(1).shards(1).start()) {
-      halcyon(other, "restore", "--from=" + place(), chosen.at());
-      assertThat(pairs(other)).isEqualTo(chosen.pairs());
+    try (TestCluster other = TestClusters.ofShards(1).start()) {
+      halcyonAt(other.routerAddress(), "restore", "--from=" + place(), chosen.at());
+      assertThat(pairs(other.client())).isEqualTo(chosen.pairs());
       assertThat(
-              halcyon(other, "sql", "--database=seeded", "-o", "csv", "-e", DIGEST.formatted("t")))
+              halcyonAt(
+                  other.routerAddress(),
+                  "sql",
+                  "--database=seeded",
+                  "-o",
+                  "csv",
+                  "-e",
+                  DIGEST.formatted("t")))
           .isEqualTo(chosen.rows());
     }
   }
@@ -294,16 +309,16 @@ class PointInTimeIT {
     String place = "s3://backups/shop";
     try (AutoCloseable _ = LocalBucket.start(directory)) {
       halcyon("backup", "continuous", "--in=" + place, "--rounds=1", key);
-      cluster.client().put("bucket/a", "saved");
+      client.put("bucket/a", "saved");
       halcyon("backup", "continuous", "--in=" + place, "--rounds=2", "--interval=10ms", key);
-      cluster.client().delete("bucket/a");
+      client.delete("bucket/a");
 
       assertThat(halcyon("backup", "list", "s3://backups", key)).contains("continuous", "FROM");
       assertThat(halcyon("backup", "show", place, key)).contains("LAG_SECONDS", "full");
       assertThatThrownBy(() -> halcyon("backup", "verify", place))
           .hasMessageContaining("is encrypted");
       halcyon("restore", "--newest", "--from=" + place, "--prefix=bucket/", key);
-      assertThat(cluster.client().get("bucket/a").orElseThrow().text()).isEqualTo("saved");
+      assertThat(client.get("bucket/a").orElseThrow().text()).isEqualTo("saved");
     }
   }
 
@@ -329,7 +344,7 @@ class PointInTimeIT {
 
     assertThat(sql("recorded", "SELECT string_agg(id || v, ' ' ORDER BY id) FROM t"))
         .endsWith("\n1one 2second 4four");
-    assertThat(cluster.client().get("recorded/step").orElseThrow().text()).isEqualTo("3");
+    assertThat(client.get("recorded/step").orElseThrow().text()).isEqualTo("3");
   }
 
   @Test

@@ -15,16 +15,16 @@ import io.halcyon.client.KeyRange;
 import io.halcyon.client.RangeWatch;
 import io.halcyon.client.Watch;
 import io.halcyon.client.WatchSpec;
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.testing.Eventually;
+import io.halcyon.integration.TestClusters;
 import io.halcyon.proto.internal.v1.FeedPosition;
 import io.halcyon.proto.v1.KvGrpc;
 import io.halcyon.proto.v1.WatchRequest;
 import io.halcyon.proto.v1.WatchResponse;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -44,23 +44,26 @@ class StreamsAfterRestoreIT {
 
   @Test
   void positionsOfTheSourceAreRefused(@TempDir Path backup) throws Exception {
-    try (EmbeddedCluster source = Halcyon.cluster(1).shards(1).start()) {
+    try (TestCluster source = TestClusters.ofShards(1).start()) {
       HalcyonClient old = source.client();
       old.sql().update("CREATE TABLE t (n int PRIMARY KEY)");
       old.sql().query("SELECT pg_create_logical_replication_slot('s', 'pgoutput')");
       HlcTimestamp beforeCreation = old.put("k/early", "x");
       halcyon("backup", "create", "--router=" + source.routerAddress(), "--to=" + backup);
 
-      try (EmbeddedCluster target = Halcyon.cluster(1).shards(1).start()) {
+      try (TestCluster target = TestClusters.ofShards(1).start()) {
         HalcyonClient client = target.client();
         assertThat(position(client, FeedSpec.keys("k/").after(beforeCreation))).isNotEmpty();
 
         HlcTimestamp beforeRestore = old.put("k/late", "x");
+        // Each test cluster has a clock of its own.
+        long lag = Math.max(0, beforeRestore.millis() - target.clock().millis());
+        target.clock().advance(Duration.ofMillis(lag + 1));
         halcyon("restore", "--router=" + target.routerAddress(), "--from=" + backup);
         Eventually.holds(
             "the router knows of the restore",
             () ->
-                target.router().view().current().state().getHistory().getStartTimestamp()
+                target.router().process().view().current().state().getHistory().getStartTimestamp()
                     > beforeRestore.packed());
         assertTimestampIsRefused(client, beforeCreation);
         assertTimestampIsRefused(client, beforeRestore);
@@ -69,14 +72,15 @@ class StreamsAfterRestoreIT {
         // The source runs on, so only the cluster id tells these positions from the target's.
         String position = position(old, TABLE);
         assertOutOfRange(() -> position(client, TABLE.from(position)), "another cluster");
-        WatchResponse seen = watch(source, WatchRequest.newBuilder());
+        WatchResponse seen = watch(source.routerAddress(), WatchRequest.newBuilder());
         WatchRequest.Builder resume =
             WatchRequest.newBuilder()
                 .setAfterTimestamp(seen.getResolvedTimestamp())
                 .setClusterId(seen.getClusterId());
-        assertThatThrownBy(() -> watch(target, resume))
+        assertThatThrownBy(() -> watch(target.routerAddress(), resume))
             .hasMessageContainingAll("OUT_OF_RANGE", "another cluster");
-        assertThat(watch(source, resume).getClusterId()).isEqualTo(seen.getClusterId());
+        assertThat(watch(source.routerAddress(), resume).getClusterId())
+            .isEqualTo(seen.getClusterId());
 
         String own = position(client, TABLE);
         assertThat(position(client, TABLE.from(own))).isNotEmpty();
@@ -116,9 +120,8 @@ class StreamsAfterRestoreIT {
     return Base64.getUrlEncoder().encodeToString(position.build().toByteArray());
   }
 
-  private static WatchResponse watch(EmbeddedCluster cluster, WatchRequest.Builder request) {
-    ManagedChannel channel =
-        ManagedChannelBuilder.forTarget(cluster.routerAddress()).usePlaintext().build();
+  private static WatchResponse watch(String router, WatchRequest.Builder request) {
+    ManagedChannel channel = ManagedChannelBuilder.forTarget(router).usePlaintext().build();
     try {
       return KvGrpc.newBlockingStub(channel)
           .watch(request.setKey(ByteString.copyFromUtf8("k")).build())

@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.cli.Run;
 import io.halcyon.cli.output.Terminal;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.HalcyonTest;
-import io.halcyon.testkit.WithSpreadTables;
+import io.halcyon.cluster.TestCluster;
+import io.halcyon.integration.TestClusters;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,28 +17,23 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `halcyon feed` against a real cluster, as the process would run it.
+/// `halcyon feed`, as the process would run it.
 @Tag("smoke")
-@HalcyonTest(shards = 2)
-@WithSpreadTables
 class FeedCommandIT {
-  private final EmbeddedCluster cluster;
+  @RegisterExtension static final TestCluster CLUSTER = TestClusters.ofShards(2).spreadTables();
 
   @TempDir Path directory;
 
-  FeedCommandIT(EmbeddedCluster cluster) {
-    this.cluster = cluster;
-  }
-
   private List<String> feed(String... words) {
-    return feed(cluster, words);
+    return feedAt(CLUSTER.routerAddress(), words);
   }
 
   /// Runs the command, which must succeed, and returns its lines.
-  static List<String> feed(EmbeddedCluster cluster, String... words) {
-    List<String> line = new ArrayList<>(List.of("feed", "--router=" + cluster.routerAddress()));
+  static List<String> feedAt(String router, String... words) {
+    List<String> line = new ArrayList<>(List.of("feed", "--router=" + router));
     line.addAll(List.of(words));
     var out = new ByteArrayOutputStream();
     var err = new ByteArrayOutputStream();
@@ -54,14 +48,14 @@ class FeedCommandIT {
 
   @Test
   void scriptsGetLinesOfJsonAndGoOnWhereTheyEnded() {
-    cluster.client().put("script/a", "1");
+    CLUSTER.client().put("script/a", "1");
     List<String> first = feed("--prefix=script/", "--initial-scan", "--until=now", "-o", "json");
     assertThat(first.getFirst())
         .startsWith("{\"op\":\"read\",\"key\":\"script/a\",\"after\":\"1\",\"timestamp\":\"");
     assertThat(first.getLast()).startsWith("{\"resolved\":\"");
     String position = first.getLast().replaceAll(".*\"position\":\"([^\"]*)\".*", "$1");
-    cluster.client().put("script/a", "2");
-    cluster.client().delete("script/a");
+    CLUSTER.client().put("script/a", "2");
+    CLUSTER.client().delete("script/a");
     assertThat(
             feed("--prefix=script/", "--from=" + position, "--until=now", "--before", "-o", "json"))
         .filteredOn(line -> line.startsWith("{\"op\""))
@@ -77,7 +71,7 @@ class FeedCommandIT {
 
   @Test
   void filesHaveEachChangeOnceOverAllRuns() throws IOException {
-    var sql = cluster.client().sql();
+    var sql = CLUSTER.client().sql();
     sql.update("CREATE TABLE visits (id int PRIMARY KEY, page text)");
     sql.update("INSERT INTO visits VALUES (1, 'a')");
     String[] command = {"visits", "--initial-scan", "--until=now", "--to=" + directory};
@@ -105,7 +99,7 @@ class FeedCommandIT {
 
   @Test
   void aJobGoesOnAfterItsTableWasRenamed() throws IOException {
-    var sql = cluster.client().sql();
+    var sql = CLUSTER.client().sql();
     sql.update("CREATE TABLE before_renaming (id int PRIMARY KEY)");
     String[] command = {"before_renaming", "--until=now", "--to=" + directory};
     feed(command);

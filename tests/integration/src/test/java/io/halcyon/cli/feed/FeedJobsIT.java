@@ -6,18 +6,18 @@ import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.halcyon.client.HalcyonClient;
+import io.halcyon.cluster.TestCluster;
+import io.halcyon.cluster.TestRouter;
 import io.halcyon.core.testing.Eventually;
-import io.halcyon.integration.ClusterStates;
+import io.halcyon.integration.TestClusters;
+import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.v1.HistoryProtection;
-import io.halcyon.router.ListenConfig;
-import io.halcyon.router.Router;
 import io.halcyon.router.RouterConfig;
 import io.halcyon.router.destination.DestinationsConfig;
 import io.halcyon.router.feed.sink.FeedDirectory;
 import io.halcyon.router.feed.sink.FeedLines;
 import io.halcyon.router.sql.SqlConfig;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.Jdbc;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +40,8 @@ class FeedJobsIT {
   private static final String QUICK = "resolved = '50ms', file_time = '50ms'";
 
   private static Path files;
-  private static EmbeddedCluster cluster;
+  private static TestCluster cluster;
+  private static TestRouter router;
   private static Connection sql;
 
   @BeforeAll
@@ -48,8 +49,9 @@ class FeedJobsIT {
     files = directory;
     Files.createDirectory(files.resolve("vault"));
     Files.writeString(files.resolve("key"), "ab".repeat(32));
-    cluster = Halcyon.cluster(1).shards(2).routerSettings(usual -> with(usual, directory)).start();
-    sql = Jdbc.connect(cluster);
+    cluster = TestClusters.ofShards(2).routerSettings(usual -> with(usual, directory)).start();
+    router = cluster.router();
+    sql = router.connect();
   }
 
   @AfterAll
@@ -83,14 +85,14 @@ class FeedJobsIT {
                 usual.replication()));
   }
 
-  private static Router router(Path directory) throws IOException {
-    Router router =
-        Router.start(
-            with(RouterConfig.DEFAULT, directory)
-                .withContacts(List.of("127.0.0.1:" + cluster.ports().nodes().getFirst().rpc()))
-                .withListen(new ListenConfig("127.0.0.1", 0, 0, 0)));
-    Eventually.holds("the router is ready", router::ready);
-    return router;
+  private static List<String> feed(String... words) {
+    return FeedCommandIT.feedAt(router.process().grpcAddress(), words);
+  }
+
+  private static void put(String key, String value) {
+    try (HalcyonClient client = HalcyonClient.connect(router.process().grpcAddress())) {
+      client.withTimeout(Duration.ofMinutes(1)).put(key, value);
+    }
   }
 
   private static String table(String name) throws SQLException {
@@ -144,7 +146,14 @@ class FeedJobsIT {
   }
 
   private static boolean isProtected(String folder) {
-    return ClusterStates.state(cluster).getHistory().getProtectionsList().stream()
+    // An empty change returns the nodes' state, which the router's view may lag behind.
+    return router
+        .process()
+        .admin()
+        .changeHistory(HistoryChange.getDefaultInstance(), Duration.ofMinutes(1))
+        .getHistory()
+        .getProtectionsList()
+        .stream()
         .map(HistoryProtection::getName)
         .anyMatch(name -> name.startsWith("feed job files/" + folder + " "));
   }
@@ -154,8 +163,8 @@ class FeedJobsIT {
     String statement = table("moved").replace("with (", "with (initial_scan, ");
     insert("moved", 1, 3000);
     String job;
-    try (Router first = router(files);
-        Connection session = Jdbc.connect(first.postgresAddress())) {
+    try (TestRouter first = cluster.addRouter();
+        Connection session = first.connect()) {
       job = start(session, statement);
       assertThat(start(sql, statement)).isEqualTo(job);
       failsWith("42710", () -> run(sql, statement.replace("initial_scan", "before")));
@@ -200,7 +209,7 @@ class FeedJobsIT {
       "--to=" + files.resolve("shared")
     };
     insert("shared", 1, 10);
-    FeedCommandIT.feed(cluster, command);
+    feed(command);
     insert("shared", 11, 20);
     String follows = FeedLines.follows(List.of("shared"), List.of(), false);
     String job;
@@ -213,16 +222,14 @@ class FeedJobsIT {
     cancel(job);
 
     insert("shared", 21, 30);
-    assertThat(
-            FeedCommandIT.feed(
-                cluster, "shared", "--until=now", "--resolved=50ms", "--destination=files/shared"))
+    assertThat(feed("shared", "--until=now", "--resolved=50ms", "--destination=files/shared"))
         .singleElement()
         .asString()
         .endsWith(": succeeded");
     assertThat(ids("shared")).hasSize(30);
     assertThat(isProtected("shared")).isTrue();
     insert("shared", 31, 40);
-    FeedCommandIT.feed(cluster, command);
+    feed(command);
     awaitEachOnce("shared", 40);
     String other = "create feed for keys 'k' to files 'shared' with (until = 'now')";
     assertThatExceptionOfType(SQLException.class)
@@ -250,7 +257,7 @@ class FeedJobsIT {
       String statement = table(table);
       run(sql, "create role r%d; grant usage on destination files to r%1$d".formatted(i));
       String job;
-      try (Connection session = Jdbc.connect(cluster)) {
+      try (Connection session = router.connect()) {
         run(session, "set role r" + i);
         failsWith("42501", () -> run(session, statement));
         run(sql, "grant select on p%d to r%1$d".formatted(i));
@@ -280,7 +287,7 @@ class FeedJobsIT {
   private static List<String> export(String role, String sources, String folder)
       throws SQLException, IOException {
     int known = lines(folder).size();
-    try (Connection session = Jdbc.connect(cluster)) {
+    try (Connection session = router.connect()) {
       run(session, "set role " + role);
       run(
           session,
@@ -310,7 +317,7 @@ class FeedJobsIT {
         create role relay; grant usage on destination files to relay;
         grant select on gap, steady to relay; grant read on keys 'gap/' to relay\
         """);
-    cluster.client().put("gap/a", "old");
+    put("gap/a", "old");
     String sources = "table gap, steady keys 'gap/'";
     assertThat(export("relay", sources, "gap")).isEmpty();
 
@@ -322,8 +329,8 @@ class FeedJobsIT {
         insert into steady values (1); delete from steady;
         update gap set v = 'new' where id in (1500, 3000); delete from gap where id in (0, 2)\
         """);
-    cluster.client().put("gap/a", "hidden");
-    cluster.client().put("gap/a", "new");
+    put("gap/a", "hidden");
+    put("gap/a", "new");
     run(sql, "begin; delete from gap where id = 3001; grant select on gap to relay; commit");
     runEach("grant read on keys 'gap/' to relay; delete from gap where id = 1");
 
@@ -395,16 +402,16 @@ class FeedJobsIT {
       var _ = table(table);
       run(sql, hidings.get(i));
       insert(table, 1, 1);
-      // The clocks' milliseconds may be equal, so the time lies between two sleeps.
-      run(sql, "select pg_sleep(0.01)");
+      // A time names a whole millisecond, which must hold neither the insert nor the delete.
+      cluster.clock().advance(Duration.ofMillis(10));
       String then = start(sql, "select to_json(now()) #>> '{}'");
-      run(sql, "select pg_sleep(0.01)");
+      cluster.clock().advance(Duration.ofMillis(10));
       run(
           sql,
           "delete from %s; grant select on %1$s to late; alter table %1$s disable row level security"
               .formatted(table));
 
-      try (Connection session = Jdbc.connect(cluster)) {
+      try (Connection session = router.connect()) {
         run(session, "set role late");
         String feed =
             "create feed for table %s to files '%1$s' with (initial_scan, until = 'now', from = '%s')";
@@ -429,9 +436,8 @@ class FeedJobsIT {
     await(job, "rows_done", Integer.toString(lines.size()));
     assertThat(isProtected("large")).isFalse();
 
-    cluster.client().put("it's/a", "1");
-    FeedCommandIT.feed(
-        cluster, "--prefix=it's/", "--initial-scan", "--until=now", "--destination=files/keys");
+    put("it's/a", "1");
+    feed("--prefix=it's/", "--initial-scan", "--until=now", "--destination=files/keys");
     assertThat(lines("keys"))
         .singleElement()
         .asString()
@@ -445,20 +451,19 @@ class FeedJobsIT {
     String job = start(sql, statement);
     insert("apart", 1, 5);
     awaitEachOnce("apart", 5);
-    try (Router late = router(own);
-        Connection session = Jdbc.connect(late.postgresAddress())) {
+    try (TestRouter late = cluster.addRouter(usual -> with(usual, own));
+        Connection session = late.connect()) {
       String second = "create feed for table apart to files 'second' with (until = 'now')";
       failsWith("55000", () -> run(session, second));
       sql.close();
-      cluster.stopRouter();
+      router.close();
       try {
         sql = session;
         await(job, "status, error like '%does not share%'", "running,t");
         insert("apart", 6, 10);
       } finally {
-        cluster.startRouter();
-        cluster.awaitReady(Duration.ofMinutes(1));
-        sql = Jdbc.connect(cluster);
+        router = cluster.addRouter();
+        sql = router.connect();
       }
       awaitEachOnce("apart", 10);
       assertThat(own.resolve("apart")).doesNotExist();

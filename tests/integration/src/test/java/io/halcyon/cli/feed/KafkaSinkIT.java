@@ -108,12 +108,12 @@ class KafkaSinkIT {
     var sql = cluster.client().sql();
     sql.update("CREATE TABLE visits (id int PRIMARY KEY, page text)");
     sql.update("INSERT INTO visits SELECT generate_series(1, 30), 'a'");
-    FeedCommandIT.feed(cluster, command);
+    FeedCommandIT.feedAt(cluster.routerAddress(), command);
     sql.update("UPDATE visits SET page = 'b'");
-    FeedCommandIT.feed(cluster, command);
+    FeedCommandIT.feedAt(cluster.routerAddress(), command);
     sql.update("ALTER TABLE visits ADD seen boolean");
     sql.update("DELETE FROM visits");
-    FeedCommandIT.feed(cluster, command);
+    FeedCommandIT.feedAt(cluster.routerAddress(), command);
 
     var records = kafka.committed("visits");
     for (int id = 1; id <= 30; id++) {
@@ -273,8 +273,8 @@ class KafkaSinkIT {
     var sql = cluster.client().sql();
     sql.update("CREATE TABLE early (id int PRIMARY KEY); CREATE TABLE late (id int PRIMARY KEY)");
     sql.update("INSERT INTO early VALUES (1)");
-    FeedCommandIT.feed(
-        cluster,
+    FeedCommandIT.feedAt(
+        cluster.routerAddress(),
         "early",
         "--initial-scan",
         "--until=now",

@@ -4,11 +4,11 @@ import io.halcyon.client.Feed;
 import io.halcyon.client.FeedBatch;
 import io.halcyon.client.FeedSpec;
 import io.halcyon.client.HalcyonClient;
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.testing.Eventually;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
+import io.halcyon.integration.TestClusters;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -25,20 +25,19 @@ class ProtectedHistoryIT {
     }
   }
 
-  private static void awaitProtection(EmbeddedCluster cluster, FeedBatch of) {
+  private static void awaitProtection(TestCluster cluster, FeedBatch of) {
     HlcTimestamp at = of.resolved().orElseThrow();
     Eventually.holds(
         "a protected timestamp at or below " + at,
         () ->
-            cluster.admin().cluster().getState().getHoldsList().stream()
+            cluster.router().process().view().current().state().getHoldsList().stream()
                 .anyMatch(hold -> hold.getTimestamp() <= at.packed()));
   }
 
   @Test
   void theHistoryOfABlockedSinkIsProtectedWhetherItsPositionIsKnownOrNot() throws Exception {
-    try (EmbeddedCluster cluster =
-        Halcyon.cluster(1)
-            .shards(1)
+    try (TestCluster cluster =
+        TestClusters.ofShards(1)
             .routerSettings(
                 config -> ConfigLoader.of("router", config).file("test", ROUTER).load().value())
             .start()) {

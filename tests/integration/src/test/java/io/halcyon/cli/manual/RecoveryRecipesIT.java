@@ -5,19 +5,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.cli.HalcyonCommand;
 import io.halcyon.cli.chaos.InProcessCommands;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.HalcyonTest;
+import io.halcyon.cluster.TestCluster;
+import io.halcyon.integration.TestClusters;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Makes the mistakes that the manual undoes, and runs its text with another location and moment.
-@HalcyonTest(nodes = 1)
 class RecoveryRecipesIT {
+  @RegisterExtension static final TestCluster CLUSTER = TestClusters.ofShards(1);
+
   private static final Page PAGE =
       Page.read(Repository.ROOT.resolve("docs/operate/point-in-time-restore.md"));
   private static final String DROP_THE_COPY = "Check and drop the copy";
@@ -25,13 +27,8 @@ class RecoveryRecipesIT {
 
   @TempDir static Path backup;
 
-  private final EmbeddedCluster cluster;
   private String rows = "";
   private String moment = "";
-
-  RecoveryRecipesIT(EmbeddedCluster cluster) {
-    this.cluster = cluster;
-  }
 
   @BeforeEach
   void fillTheTable() {
@@ -151,6 +148,6 @@ class RecoveryRecipesIT {
   }
 
   private String halcyon(String... words) {
-    return new InProcessCommands(HalcyonCommand::line).run(cluster.routerAddress(), words).strip();
+    return new InProcessCommands(HalcyonCommand::line).run(CLUSTER.routerAddress(), words).strip();
   }
 }

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.cli.Run;
 import io.halcyon.cli.output.Terminal;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.HalcyonTest;
+import io.halcyon.cluster.TestCluster;
+import io.halcyon.integration.TestClusters;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,25 +19,21 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `halcyon sql` against a real cluster, as the process would run it.
-@HalcyonTest(shards = 2)
+/// `halcyon sql`, as the process would run it.
 class SqlCommandIT {
-  private final EmbeddedCluster cluster;
+  @RegisterExtension static final TestCluster CLUSTER = TestClusters.ofShards(2);
 
   @TempDir Path directory;
-
-  SqlCommandIT(EmbeddedCluster cluster) {
-    this.cluster = cluster;
-  }
 
   private Run sql(String... options) {
     return piped("", options);
   }
 
   private Run piped(String input, String... options) {
-    List<String> line = new ArrayList<>(List.of("sql", "--router=" + cluster.routerAddress()));
+    List<String> line = new ArrayList<>(List.of("sql", "--router=" + CLUSTER.routerAddress()));
     line.addAll(List.of(options));
     var out = new ByteArrayOutputStream();
     var err = new ByteArrayOutputStream();
@@ -158,7 +154,7 @@ class SqlCommandIT {
     assertThat(piped("\\d parent").out()).contains("TABLE \"child\" CONSTRAINT \"child_p_fkey\"");
     assertThat(piped("\\d seen").out()).contains("View definition:").contains("SELECT");
     assertThat(piped("\\dt\n\\di\n\\dn\n\\l\n\\conninfo").out())
-        .contains("child_t", "public", "halcyon", cluster.routerAddress());
+        .contains("child_t", "public", "halcyon", CLUSTER.routerAddress());
     Run missing = piped("\\d nothing");
     assertThat(missing.code()).isEqualTo(1);
     assertThat(missing.err()).contains("Did not find any relation named \"nothing\"");
@@ -188,7 +184,7 @@ class SqlCommandIT {
               Run.execute(
                   terminal,
                   "sql",
-                  "--router=" + cluster.routerAddress(),
+                  "--router=" + CLUSTER.routerAddress(),
                   "-o",
                   "csv",
                   "-e",

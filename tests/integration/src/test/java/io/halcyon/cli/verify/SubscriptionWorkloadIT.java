@@ -3,7 +3,8 @@ package io.halcyon.cli.verify;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.cli.Run;
-import io.halcyon.testkit.SharedCluster;
+import io.halcyon.cluster.TestCluster;
+import io.halcyon.integration.TestClusters;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 class SubscriptionWorkloadIT {
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+  @RegisterExtension static final TestCluster CLUSTER = TestClusters.ofShards(3);
 
   private static Run verify(String source, Path report) {
     return Run.halcyon(

@@ -7,31 +7,27 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.halcyon.cli.Run;
 import io.halcyon.client.Scan;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.HalcyonTest;
+import io.halcyon.cluster.TestCluster;
+import io.halcyon.integration.TestClusters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The command against a real cluster. Runs end at a number of operations.
-@HalcyonTest(shards = 2)
+/// The command against a cluster. Runs end at a number of operations.
 class VerifyCommandIT {
-  private static final String SINGLE = "register,monotonic,sets,long-fork,comments";
+  @RegisterExtension static final TestCluster CLUSTER = TestClusters.ofShards(2);
 
-  private final EmbeddedCluster cluster;
+  private static final String SINGLE = "register,monotonic,sets,long-fork,comments";
 
   @TempDir Path directory;
 
-  VerifyCommandIT(EmbeddedCluster cluster) {
-    this.cluster = cluster;
-  }
-
   private Run verify(String... words) {
-    List<String> line = new ArrayList<>(List.of("verify", "--router=" + cluster.routerAddress()));
+    List<String> line = new ArrayList<>(List.of("verify", "--router=" + CLUSTER.routerAddress()));
     line.addAll(List.of("--time=10m", "--rate=0", "--operations-max=150", "--seed=4"));
     line.addAll(List.of("--report=" + directory));
     line.addAll(List.of(words));
@@ -40,7 +36,7 @@ class VerifyCommandIT {
 
   @Test
   void aHealthyClusterIsValidAndLeftAsItWas() throws IOException {
-    cluster.client().put("verify/of-somebody-else", "1");
+    CLUSTER.client().put("verify/of-somebody-else", "1");
 
     Run run = verify("--workload=" + SINGLE, "-o", "json");
 
@@ -52,7 +48,7 @@ class VerifyCommandIT {
     assertThat(summary.get("workloads")).hasSize(5);
     assertThat(Files.readString(Path.of(summary.get("report").asText())))
         .contains("nothing wrong was found");
-    assertThat(cluster.client().scan(Scan.prefix("verify/")).toList())
+    assertThat(CLUSTER.client().scan(Scan.prefix("verify/")).toList())
         .hasSize(1); // what was there before
   }
 
@@ -109,7 +105,7 @@ class VerifyCommandIT {
         halcyon(
             List.of(
                 "verify",
-                "--router=" + cluster.routerAddress(),
+                "--router=" + CLUSTER.routerAddress(),
                 "--workload=bulk",
                 "--operations-max=10",
                 "--seed=4",
@@ -124,7 +120,7 @@ class VerifyCommandIT {
     Run run = verify("--workload=sets", "--keep", "--prefix=scratch/");
 
     assertThat(run.code()).isZero();
-    assertThat(cluster.client().scan(Scan.prefix("scratch/set/")).toList()).isNotEmpty();
+    assertThat(CLUSTER.client().scan(Scan.prefix("scratch/set/")).toList()).isNotEmpty();
   }
 
   @Test

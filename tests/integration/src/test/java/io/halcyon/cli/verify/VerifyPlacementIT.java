@@ -3,11 +3,10 @@ package io.halcyon.cli.verify;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.cli.Run;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
+import io.halcyon.cluster.TestCluster;
+import io.halcyon.integration.TestClusters;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,15 +17,14 @@ class VerifyPlacementIT {
 
   @Test
   void tablesAreWhereTheOptionSays() throws IOException {
-    try (EmbeddedCluster cluster =
-        Halcyon.cluster(1).shards(2).readyWithin(Duration.ofMinutes(5)).start()) {
+    try (TestCluster cluster = TestClusters.ofShards(2).start()) {
       assertThat(placementsOfPairs(cluster, "a", "mixed")).containsExactly("colocated", "spread");
       assertThat(placementsOfPairs(cluster, "b", "spread")).containsExactly("spread");
       assertThat(placementsOfPairs(cluster, "c", "colocated")).containsExactly("colocated");
     }
   }
 
-  private List<String> placementsOfPairs(EmbeddedCluster cluster, String name, String placement) {
+  private List<String> placementsOfPairs(TestCluster cluster, String name, String placement) {
     Run run = verify(cluster, name, placement);
     assertThat(run.code()).as(run.out() + run.err()).isZero();
     String query =
@@ -36,7 +34,7 @@ class VerifyPlacementIT {
         .toList();
   }
 
-  private Run verify(EmbeddedCluster cluster, String name, String placement) {
+  private Run verify(TestCluster cluster, String name, String placement) {
     return Run.halcyon(
         List.of(
             "verify",

@@ -11,16 +11,14 @@ import io.halcyon.client.TransactionOptions;
 import io.halcyon.client.Watch;
 import io.halcyon.client.WatchSpec;
 import io.halcyon.core.testing.Eventually;
-import io.halcyon.router.ListenConfig;
+import io.halcyon.integration.TestClusters;
 import io.halcyon.router.Router;
 import io.halcyon.router.RouterConfig;
-import io.halcyon.testkit.Halcyon;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -87,16 +85,11 @@ class ConnectionAgeIT {
   @Test
   void newCallsMoveToAnAddedRouterWhileOpenStreamsContinue() throws IOException {
     try (var cluster =
-            Halcyon.cluster(1)
-                .shards(1)
+            TestClusters.ofShards(1)
                 .routerSettings(config -> config.withConnectionAgeMax(AGE))
                 .start();
-        var added =
-            Router.start(
-                RouterConfig.DEFAULT
-                    .withContacts(List.of(cluster.node(1).config().rpcListen()))
-                    .withListen(new ListenConfig("127.0.0.1", 0, 0, 0)));
-        var balancer = new Balancer(cluster.router())) {
+        var balancer = new Balancer(cluster.router().process())) {
+      Router added = cluster.addRouter(_ -> RouterConfig.DEFAULT).process();
       try (var client = balancer.client();
           Watch watch = client.watch(WatchSpec.key("slow"));
           Transaction slow = client.begin(TransactionOptions.DEFAULT);
@@ -124,7 +117,8 @@ class ConnectionAgeIT {
         works(other);
         balancer.chosen = added;
         Eventually.holds(
-            "all has moved", () -> works(other) && !balancer.open.containsValue(cluster.router()));
+            "all has moved",
+            () -> works(other) && !balancer.open.containsValue(cluster.router().process()));
       }
     }
   }

@@ -11,31 +11,27 @@ import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.Watch;
 import io.halcyon.client.WatchSpec;
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
-import io.halcyon.testkit.HalcyonTest;
-import io.halcyon.testkit.WithSpreadTables;
+import io.halcyon.integration.TestClusters;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// What feeds tell of tables and keys, to clients that come and go.
-@HalcyonTest(shards = 2)
-@WithSpreadTables
 class FeedIT {
+  @RegisterExtension static final TestCluster CLUSTER = TestClusters.ofShards(2).spreadTables();
+
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  private final HalcyonClient client;
-  private final SqlClient sql;
-
-  FeedIT(HalcyonClient client) {
-    this.client = client;
-    this.sql = client.sql();
-  }
+  private final HalcyonClient client = CLUSTER.client();
+  private final SqlClient sql = client.sql();
 
   /// Returns an event without its timestamp.
   private static String line(FeedEvent event) {

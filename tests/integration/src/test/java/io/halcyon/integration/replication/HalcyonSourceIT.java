@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlOptions;
 import io.halcyon.client.SqlRow;
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.core.testing.Eventually;
-import io.halcyon.testkit.SharedCluster;
+import io.halcyon.integration.TestClusters;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,8 +17,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// What a subscription makes of Halcyon's own changes. The subscriber is a second database.
 @Tag("smoke")
 class HalcyonSourceIT {
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
+  @RegisterExtension static final TestCluster CLUSTER = TestClusters.ofShards(3).spreadTables();
 
+  private static final String PUBLISHER = "published";
   private static final List<String> TABLES =
       List.of(
           "create table keyed (id int primary key, n numeric(6, 2), big text, twice numeric"
@@ -28,12 +30,13 @@ class HalcyonSourceIT {
           "create table low partition of parted for values from (0) to (10)",
           "create table high partition of parted for values from (10) to (99)");
 
-  private final String name = CLUSTER.database() + "_copy";
-  private final SqlClient source = CLUSTER.sql();
+  private final String name = "copied";
+  private final SqlClient source = CLUSTER.sql().with(SqlOptions.DEFAULT.in(PUBLISHER));
   private final SqlClient target = source.with(SqlOptions.DEFAULT.in(name));
 
   @Test
   void copiesAndFollowsEveryKindOfChange() {
+    CLUSTER.sql().update("create database " + PUBLISHER);
     source.update("create database " + name);
     TABLES.forEach(source::update);
     TABLES.forEach(target::update);
@@ -46,7 +49,7 @@ class HalcyonSourceIT {
         "create publication p for all tables");
     target.update(
         "create subscription %s connection 'postgresql://halcyon@%s/%s' publication p"
-            .formatted(name, CLUSTER.routerPostgresAddress(), CLUSTER.database()));
+            .formatted(name, CLUSTER.routerPostgresAddress(), PUBLISHER));
     assertSame();
 
     write(
@@ -64,7 +67,7 @@ class HalcyonSourceIT {
         "delete from swapped where id between 3 and 99");
     assertSame();
 
-    assertThatThrownBy(() -> target.update("drop database " + CLUSTER.database() + " with (force)"))
+    assertThatThrownBy(() -> target.update("drop database " + PUBLISHER + " with (force)"))
         .hasMessageContaining("is used by an active logical replication slot");
 
     write("alter publication p rename to q", "insert into heap values (7)");

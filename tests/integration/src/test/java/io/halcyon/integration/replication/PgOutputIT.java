@@ -2,7 +2,8 @@ package io.halcyon.integration.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.testkit.SharedCluster;
+import io.halcyon.cluster.TestCluster;
+import io.halcyon.integration.TestClusters;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,7 @@ import org.postgresql.replication.LogSequenceNumber;
 /// schema, a publication of it and a slot, all with one name.
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class PgOutputIT {
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3).spreadTables();
+  @RegisterExtension static final TestCluster CLUSTER = TestClusters.ofShards(3).spreadTables();
 
   private final String url = CLUSTER.jdbcUrl("halcyon");
   private String name;

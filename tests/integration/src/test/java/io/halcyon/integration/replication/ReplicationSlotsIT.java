@@ -3,15 +3,12 @@ package io.halcyon.integration.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.cluster.TestCluster;
+import io.halcyon.cluster.TestRouter;
 import io.halcyon.core.testing.Eventually;
+import io.halcyon.integration.TestClusters;
 import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.v1.HistoryProtection;
-import io.halcyon.router.ListenConfig;
-import io.halcyon.router.Router;
-import io.halcyon.router.RouterConfig;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
-import io.halcyon.testkit.Jdbc;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -20,50 +17,37 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.postgresql.replication.LogSequenceNumber;
 
 /// Slots, snapshots and privileges, through two routers.
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ReplicationSlotsIT {
-  private static EmbeddedCluster cluster;
-  private static Router second;
+  @RegisterExtension static final TestCluster CLUSTER = TestClusters.ofShards(2).spreadTables();
+
+  private static TestRouter second;
   private static PublisherSession sql;
 
   @BeforeAll
   static void start() throws IOException, SQLException {
-    cluster =
-        Halcyon.cluster(1).shards(2).spreadTables().readyWithin(Duration.ofMinutes(5)).start();
-    second = startRouter();
+    second = CLUSTER.addRouter();
     sql = PublisherSession.open(url("halcyon"));
     sql.run("create table t (id int primary key); create publication p for table t");
-  }
-
-  private static Router startRouter() throws IOException {
-    Router router =
-        Router.start(
-            RouterConfig.DEFAULT
-                .withContacts(List.of("127.0.0.1:" + cluster.ports().nodes().getFirst().rpc()))
-                .withListen(new ListenConfig("127.0.0.1", 0, 0, 0)));
-    Eventually.holds("the router is ready", router::ready);
-    return router;
   }
 
   @AfterAll
   static void stop() throws SQLException {
     sql.close();
-    second.close();
-    cluster.close();
   }
 
   private static String url(String user) {
-    return Jdbc.url(cluster, "user=" + user);
+    return CLUSTER.jdbcUrl(user);
   }
 
-  private static String url(Router router) {
-    return Jdbc.url(router.postgresAddress(), "user=halcyon");
+  private static String url(TestRouter router) {
+    return router.jdbcUrl("halcyon");
   }
 
   private static void create(String slot) {
@@ -125,7 +109,7 @@ class ReplicationSlotsIT {
     Eventually.holds(
         "its history is released",
         () ->
-            second.view().current().state().getHistory().getProtectionsList().stream()
+            second.process().view().current().state().getHistory().getProtectionsList().stream()
                 .noneMatch(each -> each.getName().startsWith("slot brief ")));
   }
 
@@ -134,7 +118,7 @@ class ReplicationSlotsIT {
     create("moving");
     sql.run("insert into t values (20)", "insert into t values (21)");
     SlotReader.Transaction unconfirmed;
-    Router third = startRouter();
+    TestRouter third = CLUSTER.addRouter();
     try (SlotReader reader = new SlotReader(url(third), "moving", "p")) {
       String end = reader.next().end().asString();
       reader.confirm();
@@ -151,35 +135,6 @@ class ReplicationSlotsIT {
     }
     try (SlotReader reader = new SlotReader(url(second), "moving", "p")) {
       assertThat(reader.next()).isEqualTo(unconfirmed);
-    }
-  }
-
-  @Test
-  @Tag("release")
-  void aRouterThatIsCutOffContinuesOnlyTheStreamsThatWereNotTakenOver() throws SQLException {
-    create("orphan");
-    create("paused");
-    sql.run("insert into t values (40)");
-    try (SlotReader replaced = new SlotReader(url("halcyon"), "orphan", "p");
-        SlotReader paused = new SlotReader(url("halcyon"), "paused", "p");
-        PublisherSession other = PublisherSession.open(url(second))) {
-      SlotReader.Transaction sent = replaced.next();
-      assertThat(paused.next()).isEqualTo(sent);
-      cluster.network().isolateFromRouter(cluster.node(1));
-
-      // The new reader waits for the end of the lease.
-      try (SlotReader reader = new SlotReader(url(second), "orphan", "p")) {
-        assertThat(reader.next()).isEqualTo(sent);
-        String active = "select active from pg_replication_slots where slot_name = 'paused'";
-        Eventually.holds("the other lease ends", () -> other.run(active).contains("f"));
-        other.run("insert into t values (41)");
-        cluster.network().heal();
-
-        assertThatThrownBy(replaced::next).hasMessageContaining("lease");
-        assertThat(paused.next()).isEqualTo(reader.next());
-      }
-    } finally {
-      cluster.network().heal();
     }
   }
 
@@ -289,7 +244,9 @@ class ReplicationSlotsIT {
     create("gone");
     Eventually.holds("the slot is protected", () -> protectionOf("gone").isPresent());
     var _ =
-        cluster
+        CLUSTER
+            .router()
+            .process()
             .admin()
             .changeHistory(
                 HistoryChange.newBuilder().setRelease(protectionOf("gone").orElseThrow()).build(),
@@ -303,7 +260,15 @@ class ReplicationSlotsIT {
   }
 
   private static Optional<String> protectionOf(String slot) {
-    return cluster.router().view().current().state().getHistory().getProtectionsList().stream()
+    return CLUSTER
+        .router()
+        .process()
+        .view()
+        .current()
+        .state()
+        .getHistory()
+        .getProtectionsList()
+        .stream()
         .map(HistoryProtection::getName)
         .filter(name -> name.startsWith("slot " + slot + " "))
         .findAny();

@@ -3,16 +3,15 @@ package io.halcyon.integration.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.client.SqlSession;
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.core.testing.Eventually;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
+import io.halcyon.integration.TestClusters;
 import io.halcyon.testkit.Jdbc;
 import io.halcyon.testkit.LogLines;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -20,28 +19,17 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The audit records of SQL, through the routers' protocols.
 @Timeout(300)
 class SqlAuditIT {
-  private static EmbeddedCluster cluster;
+  @RegisterExtension static final TestCluster CLUSTER = TestClusters.ofShards(1);
 
   private final LogLines audit = new LogLines("halcyon.audit");
-
-  @BeforeAll
-  static void start() throws Exception {
-    cluster = Halcyon.cluster(1).shards(1).readyWithin(Duration.ofMinutes(2)).start();
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
 
   @AfterEach
   void stopCollecting() {
@@ -58,9 +46,9 @@ class SqlAuditIT {
 
   @Test
   void eachReadOfACachedTableIsRecordedOnBothProtocols() throws Exception {
-    try (Connection admin = Jdbc.connect(cluster);
+    try (Connection admin = CLUSTER.connect();
         PreparedStatement read = admin.prepareStatement("select rate from rates where id = ?");
-        SqlSession grpc = cluster.client().sql().open()) {
+        SqlSession grpc = CLUSTER.client().sql().open()) {
       Jdbc.run(
           admin,
           "create table rates (id int primary key, rate int) with (cached = on)",
@@ -84,7 +72,7 @@ class SqlAuditIT {
 
   @Test
   void aScheduledRunIsRecordedWithoutItsPassword() throws Exception {
-    try (Connection admin = Jdbc.connect(cluster)) {
+    try (Connection admin = CLUSTER.connect()) {
       Jdbc.run(
           admin,
           "create extension pg_cron; create user rotated",
@@ -101,7 +89,7 @@ class SqlAuditIT {
 
   @Test
   void underContentionAsManyAttemptsSucceedAsTransactionsCommit() throws Exception {
-    try (Connection admin = Jdbc.connect(cluster);
+    try (Connection admin = CLUSTER.connect();
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Jdbc.run(
           admin,
@@ -129,7 +117,7 @@ class SqlAuditIT {
   }
 
   private static boolean increment() throws SQLException {
-    try (Connection connection = Jdbc.connect(cluster)) {
+    try (Connection connection = CLUSTER.connect()) {
       connection.setAutoCommit(false);
       for (int i = 0; i < 10; i++) {
         try {
