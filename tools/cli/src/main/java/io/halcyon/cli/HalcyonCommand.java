@@ -19,6 +19,7 @@ import io.halcyon.cli.kv.KvCommand;
 import io.halcyon.cli.kv.KvContext;
 import io.halcyon.cli.kv.TxnGroupCommand;
 import io.halcyon.cli.migrate.MigrateCommand;
+import io.halcyon.cli.migrate.check.TrialCluster;
 import io.halcyon.cli.output.CommandConventions;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.cli.recovery.RecoverCommand;
@@ -80,7 +81,7 @@ public final class HalcyonCommand implements Runnable {
     all.put("kv", () -> kv(terminal));
     all.put("sql", () -> new SqlCommand(terminal));
     all.put("feed", () -> new FeedCommand(terminal));
-    all.put("migrate", () -> MigrateCommand.line(terminal));
+    all.put("migrate", () -> MigrateCommand.line(terminal, TrialCluster::embedded));
     all.put("txn", () -> TxnGroupCommand.line(new KvContext(terminal, Clients.connecting())));
     all.put("admin", () -> AdminCommand.line(terminal));
     all.put("doctor", () -> new DoctorCommand(terminal));

@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.ToIntFunction;
 
 /// What came of a command line that was run in this process.
 public record Run(int code, String out, String err) {
@@ -16,11 +17,16 @@ public record Run(int code, String out, String err) {
 
   /// Runs `halcyon` with these arguments and no input.
   public static Run halcyon(List<String> words) {
+    return of(terminal -> execute(terminal, words.toArray(String[]::new)));
+  }
+
+  /// Runs a command without input. It returns its exit code.
+  public static Run of(ToIntFunction<Terminal> command) {
     var out = new ByteArrayOutputStream();
     var err = new ByteArrayOutputStream();
     int code;
     try (Terminal terminal = Terminal.of(InputStream.nullInputStream(), out, err, false)) {
-      code = execute(terminal, words.toArray(String[]::new));
+      code = command.applyAsInt(terminal);
     }
     return new Run(
         code,

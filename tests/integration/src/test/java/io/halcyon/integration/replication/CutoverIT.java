@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.cli.migrate.database.Side;
 import io.halcyon.cli.migrate.replication.Migration;
 import io.halcyon.cli.migrate.replication.Switchover;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
+import io.halcyon.cluster.TestCluster;
+import io.halcyon.integration.TestClusters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// What the commands of `halcyon migrate` prove before they exit with 0.
 @Tag("environment")
@@ -27,7 +28,7 @@ class CutoverIT {
   private static final String REPLICA = "set session_replication_role = replica; ";
 
   private static PrivatePostgres postgres;
-  private static EmbeddedCluster cluster;
+  @RegisterExtension static final TestCluster CLUSTER = TestClusters.ofShards(1);
 
   @BeforeAll
   static void startServers() throws IOException {
@@ -36,17 +37,15 @@ class CutoverIT {
         "postgres",
         "alter system set wal_retrieve_retry_interval = '50ms'",
         "select pg_reload_conf()");
-    cluster = Halcyon.cluster(1).shards(1).start();
   }
 
   @AfterAll
   static void stopServers() {
     postgres.close();
-    cluster.close();
   }
 
   private static MigratedDatabase create(String name, String schema) {
-    return new MigratedDatabase(postgres, cluster, name).create(schema);
+    return new MigratedDatabase(postgres, CLUSTER.routerPostgresAddress(), name).create(schema);
   }
 
   @Test
@@ -196,7 +195,8 @@ class CutoverIT {
         "select pg_terminate_backend(pid, 60000) from pg_stat_activity where datname = 'original'",
         "create database staging template original");
     shop.execute(TARGET, "alter subscription " + name + " enable");
-    String copy = new MigratedDatabase(postgres, cluster, "staging").uri(SOURCE);
+    String copy =
+        new MigratedDatabase(postgres, CLUSTER.routerPostgresAddress(), "staging").uri(SOURCE);
     for (String command : List.of("start", "status", "verify", "cutover", "rollback", "abandon")) {
       assertThat(shop.refuse(command, "--source", copy)).contains("is a copy");
     }

@@ -13,9 +13,9 @@ import io.halcyon.cli.migrate.database.Sql;
 import io.halcyon.cli.migrate.replication.Migration;
 import io.halcyon.cli.migrate.replication.StepListener;
 import io.halcyon.cli.migrate.replication.Switchover;
+import io.halcyon.cluster.TestCluster;
+import io.halcyon.integration.TestClusters;
 import io.halcyon.integration.replication.PrivatePostgres.Version;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +30,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `halcyon migrate` between a PostgreSQL that asks for a password and a cluster, with a database
@@ -44,8 +45,7 @@ class MigrateIT {
 
   @TempDir static Path directory;
 
-  @SuppressWarnings("NullAway.Init") // set before all tests
-  private static EmbeddedCluster cluster;
+  @RegisterExtension static final TestCluster CLUSTER = TestClusters.ofShards(3);
 
   private Version version = Version.V15;
   private String name = "";
@@ -63,13 +63,11 @@ class MigrateIT {
           "alter system set timezone = 'Asia/Kolkata'",
           "select pg_reload_conf()");
     }
-    cluster = Halcyon.cluster(1).start();
   }
 
   @AfterAll
   static void stopServers() {
     SERVERS.values().forEach(PrivatePostgres::close);
-    cluster.close();
   }
 
   @Test
@@ -335,18 +333,17 @@ class MigrateIT {
   private String uri(Side side) {
     return side == Side.SOURCE
         ? "postgresql://mover@127.0.0.1:" + postgres().port() + "/" + name
-        : "postgresql://halcyon@" + cluster.routerPostgresAddress() + "/" + name;
+        : "postgresql://halcyon@" + CLUSTER.routerPostgresAddress() + "/" + name;
   }
 
   private Run run(List<String> arguments) {
-    List<String> words = new ArrayList<>(List.of("migrate"));
-    words.addAll(arguments);
+    List<String> words = new ArrayList<>(arguments);
     words.addAll(List.of("--source", uri(Side.SOURCE)));
     words.addAll(List.of("--source-password-file", directory.resolve("password").toString()));
     if (List.of("check", "start").contains(arguments.getFirst())) {
       words.addAll(List.of("--pg-dump", postgres().program("pg_dump").toString()));
     }
-    return Run.halcyon(words);
+    return MigrateCommands.run(words);
   }
 
   private Run migrate(String... arguments) {

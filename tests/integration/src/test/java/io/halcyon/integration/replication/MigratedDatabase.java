@@ -8,13 +8,14 @@ import io.halcyon.cli.migrate.database.Addresses;
 import io.halcyon.cli.migrate.database.Database;
 import io.halcyon.cli.migrate.database.Side;
 import io.halcyon.cli.migrate.replication.StepListener;
-import io.halcyon.testkit.EmbeddedCluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
 /// A database of one name on both sides of a migration.
-record MigratedDatabase(PrivatePostgres postgres, EmbeddedCluster cluster, String name) {
+///
+/// @param target the `host:port` of Halcyon's PostgreSQL protocol
+record MigratedDatabase(PrivatePostgres postgres, String target, String name) {
   static final StepListener SILENT =
       new StepListener() {
         @Override
@@ -31,9 +32,7 @@ record MigratedDatabase(PrivatePostgres postgres, EmbeddedCluster cluster, Strin
   }
 
   private int port(Side side) {
-    return side == Side.SOURCE
-        ? postgres.port()
-        : Integer.parseInt(cluster.routerPostgresAddress().toString().replaceFirst(".*:", ""));
+    return side == Side.SOURCE ? postgres.port() : Integer.parseInt(target.replaceFirst(".*:", ""));
   }
 
   private String uri(Side side, int port) {
@@ -77,8 +76,7 @@ record MigratedDatabase(PrivatePostgres postgres, EmbeddedCluster cluster, Strin
 
   /// Runs `halcyon migrate`, with this database for each side that the arguments do not name.
   Run migrate(String... arguments) {
-    List<String> words = new ArrayList<>(List.of("migrate"));
-    words.addAll(List.of(arguments));
+    List<String> words = new ArrayList<>(List.of(arguments));
     for (Side side : Side.values()) {
       if (!words.contains("--" + side.key())) {
         words.addAll(List.of("--" + side.key(), uri(side)));
@@ -87,7 +85,7 @@ record MigratedDatabase(PrivatePostgres postgres, EmbeddedCluster cluster, Strin
     if (arguments[0].equals("start")) {
       words.addAll(List.of("--pg-dump", postgres.program("pg_dump").toString()));
     }
-    return Run.halcyon(words);
+    return MigrateCommands.run(words);
   }
 
   String succeed(String... arguments) {

@@ -6,9 +6,9 @@ import io.halcyon.cli.Run;
 import io.halcyon.cli.migrate.database.Address;
 import io.halcyon.cli.migrate.database.Database;
 import io.halcyon.cli.migrate.database.Side;
+import io.halcyon.cluster.TestCluster;
+import io.halcyon.integration.TestClusters;
 import io.halcyon.integration.replication.PrivatePostgres.Version;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// What `halcyon migrate check` finds, and that what it accepts arrives unchanged.
 @Tag("environment")
@@ -26,8 +27,7 @@ class MigrationCheckIT {
   @SuppressWarnings("NullAway.Init") // set before all tests
   private static PrivatePostgres postgres;
 
-  @SuppressWarnings("NullAway.Init") // set before all tests
-  private static EmbeddedCluster cluster;
+  @RegisterExtension static final TestCluster CLUSTER = TestClusters.ofShards(3);
 
   private String name = "";
 
@@ -35,13 +35,11 @@ class MigrationCheckIT {
   static void startServers() throws IOException {
     postgres = PrivatePostgres.start(Version.V15);
     postgres.restart(OPTIONS);
-    cluster = Halcyon.cluster(1).start();
   }
 
   @AfterAll
   static void stopServers() {
     postgres.close();
-    cluster.close();
   }
 
   @Test
@@ -304,17 +302,16 @@ class MigrationCheckIT {
   }
 
   private String target() {
-    return "postgresql://halcyon@" + cluster.routerPostgresAddress() + "/" + name;
+    return "postgresql://halcyon@" + CLUSTER.routerPostgresAddress() + "/" + name;
   }
 
   private Run migrate(String... arguments) {
-    List<String> words = new ArrayList<>(List.of("migrate"));
-    words.addAll(List.of(arguments));
+    List<String> words = new ArrayList<>(List.of(arguments));
     words.add("--source=postgresql://postgres@127.0.0.1:" + postgres.port() + "/" + name);
     words.add("--target=" + target());
     if (List.of("check", "start").contains(arguments[0])) {
       words.add("--pg-dump=" + postgres.program("pg_dump"));
     }
-    return Run.halcyon(words);
+    return MigrateCommands.run(words);
   }
 }

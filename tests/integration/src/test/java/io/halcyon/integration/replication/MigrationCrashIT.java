@@ -40,6 +40,7 @@ class MigrationCrashIT {
       "create table t (id serial primary key, n int); create index on t (n); insert into t default values";
 
   private static MigratedDatabase database;
+  private static EmbeddedCluster cluster;
   private static SchemaPlan plan;
 
   private int rows = 1;
@@ -51,8 +52,9 @@ class MigrationCrashIT {
         "postgres",
         "alter system set wal_retrieve_retry_interval = '50ms'",
         "select pg_reload_conf()");
-    EmbeddedCluster cluster = Halcyon.cluster(1).shards(1).start();
-    database = new MigratedDatabase(postgres, cluster, "crashed").create(SCHEMA);
+    cluster = Halcyon.cluster(1).shards(1).start();
+    database =
+        new MigratedDatabase(postgres, cluster.routerPostgresAddress(), "crashed").create(SCHEMA);
     try (Database target = Database.openDefault(database.address(Side.TARGET))) {
       // With no role to create, one plan serves every migration.
       target.execute(
@@ -60,13 +62,13 @@ class MigrationCrashIT {
     }
     SchemaChoices choices =
         new SchemaChoices(new PgDump(postgres.program("pg_dump").toString()), Set.of(), Map.of());
-    plan = MigrationCheck.run(database.addresses(), choices, SILENT).plan();
+    plan = MigrationCheck.run(database.addresses(), choices, MigrateCommands::trial, SILENT).plan();
   }
 
   @AfterAll
   static void stopServers() {
     database.postgres().close();
-    database.cluster().close();
+    cluster.close();
   }
 
   @AfterEach

@@ -114,7 +114,12 @@ class MigrationWithoutSuperuserIT {
           "alter system set wal_retrieve_retry_interval = '50ms'",
           "select pg_reload_conf()");
 
-      assertThat(shop.succeed("start")).doesNotContain("--without-rollback");
+      // As users run it, with a real cluster for the trial.
+      List<String> start = shop.words("start");
+      start.addFirst("migrate");
+      Run started = Run.halcyon(start);
+      assertThat(started.code()).as("%s", started).isZero();
+      assertThat(started.out()).doesNotContain("--without-rollback");
       shop.succeed("cutover");
       assertThat(shop.inTarget(ORDER + " returning id")).containsExactly("2");
       shop.succeed("rollback");
@@ -160,8 +165,11 @@ class MigrationWithoutSuperuserIT {
     }
 
     Run migrate(String... arguments) {
-      List<String> words = new ArrayList<>(List.of("migrate"));
-      words.addAll(List.of(arguments));
+      return MigrateCommands.run(words(arguments));
+    }
+
+    List<String> words(String... arguments) {
+      List<String> words = new ArrayList<>(List.of(arguments));
       words.add("--source=postgresql://%s@127.0.0.1:%d/%1$s".formatted(name, postgres.port()));
       words.add("--source-password-file=" + directory.resolve("password"));
       words.add("--target-password-file=" + directory.resolve("password"));
@@ -169,7 +177,7 @@ class MigrationWithoutSuperuserIT {
       if (List.of("check", "start").contains(arguments[0])) {
         words.add("--pg-dump=" + postgres.program("pg_dump"));
       }
-      return Run.halcyon(words);
+      return words;
     }
 
     String succeed(String... arguments) {

@@ -2,6 +2,7 @@ package io.halcyon.cli.migrate;
 
 import io.halcyon.cli.migrate.check.Finding;
 import io.halcyon.cli.migrate.check.MigrationCheck;
+import io.halcyon.cli.migrate.check.TrialCluster;
 import io.halcyon.cli.output.ControlCharacters;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Row;
@@ -18,15 +19,18 @@ final class CheckCommand implements Callable<Integer> {
   @Mixin private final MigrationOptions options = new MigrationOptions();
   @Mixin private final SchemaOptions schema = new SchemaOptions();
   private final Terminal terminal;
+  private final TrialCluster.Factory trials;
 
-  CheckCommand(Terminal terminal) {
+  CheckCommand(Terminal terminal, TrialCluster.Factory trials) {
     this.terminal = terminal;
+    this.trials = trials;
   }
 
   @Override
   public Integer call() {
     try (StepReport report = new StepReport(terminal)) {
-      MigrationCheck check = MigrationCheck.run(options.addresses(), schema.choices(), report);
+      MigrationCheck check =
+          MigrationCheck.run(options.addresses(), schema.choices(), trials, report);
       Printer printer = options.printer(terminal);
       print(check, printer);
       if (!check.blocks() && !printer.isJson()) {

@@ -1,5 +1,6 @@
 package io.halcyon.cli.migrate;
 
+import io.halcyon.cli.migrate.check.TrialCluster;
 import io.halcyon.cli.output.Terminal;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -30,10 +31,10 @@ public final class MigrateCommand implements Runnable {
   private MigrateCommand() {}
 
   /// Returns the command with its sub-commands.
-  public static CommandLine line(Terminal terminal) {
+  public static CommandLine line(Terminal terminal, TrialCluster.Factory trials) {
     return new CommandLine(new MigrateCommand())
-        .addSubcommand(new CheckCommand(terminal))
-        .addSubcommand(new StartCommand(terminal))
+        .addSubcommand(new CheckCommand(terminal, trials))
+        .addSubcommand(new StartCommand(terminal, trials))
         .addSubcommand(new StatusCommand(terminal))
         .addSubcommand(new VerifyRowsCommand(terminal))
         .addSubcommand(new SwitchCommands.Cutover(terminal))

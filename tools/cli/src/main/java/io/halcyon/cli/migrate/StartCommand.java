@@ -1,6 +1,7 @@
 package io.halcyon.cli.migrate;
 
 import io.halcyon.cli.migrate.check.MigrationCheck;
+import io.halcyon.cli.migrate.check.TrialCluster;
 import io.halcyon.cli.migrate.database.Addresses;
 import io.halcyon.cli.migrate.database.MigrationException;
 import io.halcyon.cli.migrate.database.Side;
@@ -31,6 +32,7 @@ final class StartCommand implements Callable<Integer> {
   @Mixin private final MigrationOptions options = new MigrationOptions();
   @Mixin private final SchemaOptions schema = new SchemaOptions();
   private final Terminal terminal;
+  private final TrialCluster.Factory trials;
 
   @Option(
       names = "--accept-schema-changes",
@@ -52,8 +54,9 @@ final class StartCommand implements Callable<Integer> {
           "How long to wait for a heartbeat if the copy is complete already (${DEFAULT-VALUE}).")
   private Duration timeout = Duration.ZERO;
 
-  StartCommand(Terminal terminal) {
+  StartCommand(Terminal terminal, TrialCluster.Factory trials) {
     this.terminal = terminal;
+    this.trials = trials;
   }
 
   @Override
@@ -64,7 +67,7 @@ final class StartCommand implements Callable<Integer> {
     try (StepReport report = new StepReport(terminal)) {
       Supplier<SchemaPlan> checkedPlan =
           () -> {
-            MigrationCheck check = MigrationCheck.run(addresses, choices, report);
+            MigrationCheck check = MigrationCheck.run(addresses, choices, trials, report);
             CheckCommand.print(check, printer);
             if (check.blocks()) {
               throw new MigrationException("the check has found errors; nothing was copied");

@@ -35,7 +35,10 @@ public record MigrationCheck(List<Finding> findings, SchemaPlan plan) {
   }
 
   public static MigrationCheck run(
-      Addresses addresses, SchemaChoices chosen, StepListener listener) {
+      Addresses addresses,
+      SchemaChoices chosen,
+      TrialCluster.Factory trials,
+      StepListener listener) {
     List<Finding> findings = new ArrayList<>();
     SchemaPlan plan = new SchemaPlan(List.of(), List.of(), List.of());
     try (Database source = Database.open(addresses.source())) {
@@ -71,7 +74,7 @@ public record MigrationCheck(List<Finding> findings, SchemaPlan plan) {
         plan = whole.without(whole.namedIn(choices.excluded()));
         listener.step("trying %d objects in a temporary cluster".formatted(plan.all().size()));
         SchemaTrial trial = new SchemaTrial(source, tables, choices.excluded());
-        plan = plan.without(trial.run(plan, name, locale, roles));
+        plan = plan.without(trial.run(plan, name, locale, roles, trials));
         findings.addAll(trial.findings());
         differences.addAll(trial.differences());
         findings.addAll(unusedExclusions(source, choices.excluded(), whole, differences));

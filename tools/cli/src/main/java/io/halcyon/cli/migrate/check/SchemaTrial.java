@@ -16,8 +16,6 @@ import io.halcyon.cli.migrate.schema.SchemaPlan;
 import io.halcyon.cli.migrate.schema.ViewRefresh;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -87,10 +85,14 @@ final class SchemaTrial {
   ///
   /// @param roles the roles that the plan expects to exist
   List<SchemaObject> run(
-      SchemaPlan plan, String database, DatabaseLocale locale, Set<String> roles) {
-    try (EmbeddedCluster cluster = Halcyon.cluster(1).shards(1).start()) {
+      SchemaPlan plan,
+      String database,
+      DatabaseLocale locale,
+      Set<String> roles,
+      TrialCluster.Factory clusters) {
+    try (TrialCluster cluster = clusters.start()) {
       Address address =
-          Address.parse(Side.TARGET, "postgresql://" + cluster.routerPostgresAddress())
+          Address.parse(Side.TARGET, "postgresql://" + cluster.postgresAddress())
               .withDefaults("halcyon", database);
       try (Database first = Database.openDefault(address)) {
         Set<String> present = Roles.names(first);
