@@ -226,10 +226,12 @@ class UsageIT {
   void runningStatementsShowAsLoadAndDoctorNamesTheirTenant() throws Exception {
     SqlClient noisy = tenant("noisy").withoutDeadline();
     tenant("quiet").query("select 1");
-    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor();
+        Connection holder = connectFar("noisy", "halcyon")) {
       try {
+        run(holder, "select pg_advisory_lock(1)");
         for (int i = 0; i < 24; i++) {
-          var _ = threads.submit(() -> noisy.query("select pg_sleep(200)"));
+          var _ = threads.submit(() -> noisy.query("select pg_advisory_xact_lock(1)"));
         }
         Eventually.holds(
             "they are running",
@@ -242,8 +244,8 @@ class UsageIT {
       } finally {
         cancel("noisy");
       }
+      awaitRows(admin, usage("noisy", "statements, failed, running"), "24|24|0");
     }
-    awaitRows(admin, usage("noisy", "statements, failed, running"), "24|24|0");
   }
 
   @Test
@@ -280,6 +282,7 @@ class UsageIT {
     try (LogLines log = new LogLines(StatementLog.class.getName());
         var threads = Executors.newVirtualThreadPerTaskExecutor();
         Connection outsider = connectFar("halcyon", "outsider");
+        Connection holder = connectFar("shared", "halcyon");
         Connection shared =
             Jdbc.connectToDatabase(
                 cluster.routerPostgresAddress(),
@@ -289,13 +292,15 @@ class UsageIT {
         Statement simple = shared.createStatement();
         PreparedStatement prepared =
             shared.prepareStatement("select ?::int" + " ".repeat(2_000) + "/*tenant='b%0Ac'*/")) {
-      var sleeping =
+      run(holder, "select pg_advisory_lock(1)");
+      var waiting =
           threads.submit(() ->
-              simple.execute("set application_name = 'web'; select pg_sleep(200) /*tenant='a'*/"));
+              simple.execute(
+                  "set application_name = 'web'; select pg_advisory_lock(1) /*tenant='a'*/"));
       awaitRows(admin, activity, "web|a");
       awaitRows(outsider, activity + " and query_tags is not null");
       cancel("shared");
-      assertThatThrownBy(sleeping::get).hasMessageContaining("cancel");
+      assertThatThrownBy(waiting::get).hasMessageContaining("cancel");
 
       run(shared, "set application_name = 'api'");
       shared.setAutoCommit(false);
@@ -321,7 +326,7 @@ class UsageIT {
           .extracting(
               line -> line.get("application") + " " + line.get("tags") + " " + line.get("sql"))
           .contains(
-              "web tenant='a' set application_name = ?; select pg_sleep(?)",
+              "web tenant='a' set application_name = ?; select pg_advisory_lock(?)",
               "api tenant='b%3Fc' COMMIT",
               "api  select ?",
               "batch tenant='ef' select current_query(), $1::int");
