@@ -15,48 +15,82 @@ import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.RpcServer;
 import io.halcyon.rpc.RpcServerConfig;
 import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.HalcyonTest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
-/// The cluster splits shards at times that no script can foresee.
+/// The commands that show and change shards. The cluster splits shards at times that no script can
+/// foresee.
+@HalcyonTest
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ShardCommandsIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   @Test
-  void aRingChangeWaitsForARunningSplit() throws IOException {
-    try (var cluster = Halcyon.cluster(3).shards(1).start()) {
-      for (String change : List.of("add", "split s2", "remove s3")) {
-        Run split = shard(cluster, "split s1 --no-wait");
-        assertThat(split.code()).as(split.err()).isZero();
+  @Order(1)
+  void aRingChangeWaitsForARunningSplit(EmbeddedCluster cluster) {
+    for (String change : List.of("add", "split s2", "remove s3")) {
+      Run split = shard(cluster, "split s1 --no-wait");
+      assertThat(split.code()).as(split.err()).isZero();
 
-        Run next = shard(cluster, change);
+      Run next = shard(cluster, change);
 
-        assertThat(next.code()).as(next.err()).isZero();
-      }
-      assertThat(cluster.admin().cluster().getState().getRing().getShardsList())
-          .containsOnly(1, 2, 4, 5, 6);
-
-      Run refused = shard(cluster, "split s3");
-      assertThat(refused.code()).isNotZero();
-      assertThat(refused.err()).contains("not on the ring").doesNotContain("waiting");
+      assertThat(next.code()).as(next.err()).isZero();
     }
+    assertThat(shards(cluster)).containsOnly(1, 2, 4, 5, 6);
+
+    Run refused = shard(cluster, "split s3");
+    assertThat(refused.code()).isNotZero();
+    assertThat(refused.err()).contains("not on the ring").doesNotContain("waiting");
+  }
+
+  /// Last, because it leaves tokens moving.
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void aProgramsCallWaitsForARunningSplit(EmbeddedCluster cluster) {
+    var split = ChangeRingRequest.newBuilder().setSplitShard(SplitShard.newBuilder().setShard(1));
+    var add = ChangeRingRequest.newBuilder().setAddShard(AddShard.getDefaultInstance());
+
+    int newest = Collections.max(shards(cluster));
+    assertThat(cluster.admin().changeRing(split.build(), TIMEOUT).getShard()).isEqualTo(newest + 1);
+    assertThat(cluster.admin().changeRing(add.build(), TIMEOUT).getShard()).isEqualTo(newest + 2);
   }
 
   @Test
-  void aProgramsCallWaitsForARunningSplit() throws IOException {
-    var split = ChangeRingRequest.newBuilder().setSplitShard(SplitShard.newBuilder().setShard(1));
-    var add = ChangeRingRequest.newBuilder().setAddShard(AddShard.getDefaultInstance());
-    try (var cluster = Halcyon.cluster(3).shards(1).start()) {
-      assertThat(cluster.admin().changeRing(split.build(), TIMEOUT).getShard()).isEqualTo(2);
+  @Tag("smoke")
+  void theClusterIsShown(EmbeddedCluster cluster) {
+    Run shown = admin(cluster, "cluster");
+    assertThat(shown.code()).as(shown.err()).isZero();
+    assertThat(shown.out()).contains("n1").contains("active");
+    shards(cluster).forEach(shard -> assertThat(shown.out()).contains("s" + shard));
+    assertThat(admin(cluster, "cluster -o json").out()).startsWith("{\"clusterId\":");
+  }
 
-      assertThat(cluster.admin().changeRing(add.build(), TIMEOUT).getShard()).isEqualTo(3);
+  @Test
+  @Tag("smoke")
+  void theKeyThatIsAskedForMostIsNamed(EmbeddedCluster cluster) {
+    var client = cluster.client().async();
+    for (int round = 0; round < 50; round++) {
+      CompletableFuture.allOf(
+              Stream.generate(() -> client.get("hot/one"))
+                  .limit(100)
+                  .toArray(CompletableFuture[]::new))
+          .join();
     }
+    assertThat(admin(cluster, "hot").out()).contains("hot/one");
+    assertThat(admin(cluster, "hot -o json").out()).contains("\"key\":\"hot/one\"");
   }
 
   @Test
@@ -77,6 +111,15 @@ class ShardCommandsIT {
       assertThat(patient.code()).as(patient.err()).isZero();
       assertThat(patient.err()).containsOnlyOnce("waiting: s2 is being merged");
     }
+  }
+
+  private static List<Integer> shards(EmbeddedCluster cluster) {
+    return cluster.admin().cluster().getState().getRing().getShardsList();
+  }
+
+  private static Run admin(EmbeddedCluster cluster, String words) {
+    return Run.halcyon(
+        List.of(("admin " + words + " --router=" + cluster.routerAddress()).split(" ")));
   }
 
   private static Run shard(EmbeddedCluster cluster, String words) {

@@ -8,9 +8,9 @@ import io.halcyon.cli.Run;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.cli.shell.Shell;
 import io.halcyon.client.WriteOptions;
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.core.testing.Eventually;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.HalcyonTest;
+import io.halcyon.integration.TestClusters;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -21,24 +21,18 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/// The commands against a real cluster, as the process would run them.
+/// The key-value commands, as the process would run them.
 @Tag("smoke")
-@HalcyonTest(shards = 2)
 class KvCommandsIT {
-  private final EmbeddedCluster cluster;
+  @RegisterExtension static final TestCluster CLUSTER = TestClusters.ofShards(2);
 
   @TempDir Path directory;
-
-  KvCommandsIT(EmbeddedCluster cluster) {
-    this.cluster = cluster;
-  }
 
   private Run halcyon(String... words) {
     return piped("", words);
@@ -46,7 +40,7 @@ class KvCommandsIT {
 
   private Run piped(String input, String... words) {
     List<String> line = new ArrayList<>(List.of(words));
-    line.add(2, "--router=" + cluster.routerAddress());
+    line.add(2, "--router=" + CLUSTER.routerAddress());
     var out = new ByteArrayOutputStream();
     var err = new ByteArrayOutputStream();
     int code;
@@ -164,10 +158,10 @@ class KvCommandsIT {
   @Test
   void anExportedKeyExpiresAtTheDeadlineOfItsLease() {
     for (int i = 0; i < 70; i++) {
-      long lease = cluster.client().leases().create(Duration.ofHours(1));
-      cluster.client().put("held/" + i, "leased", WriteOptions.DEFAULT.withLease(lease));
+      long lease = CLUSTER.client().leases().create(Duration.ofHours(1));
+      CLUSTER.client().put("held/" + i, "leased", WriteOptions.DEFAULT.withLease(lease));
     }
-    cluster.client().put("held/7", "detached");
+    CLUSTER.client().put("held/7", "detached");
 
     for (String format : List.of("jsonl", "csv")) {
       String out = halcyon("kv", "export", "--prefix=held/", "--format=" + format, "-").out();
@@ -181,7 +175,7 @@ class KvCommandsIT {
 
   @Test
   void anImportedKeyExpiresWhenTheExportedOneDoes() throws IOException {
-    cluster.client().put("brief/a", "stays");
+    CLUSTER.client().put("brief/a", "stays");
     assertThat(halcyon("kv", "put", "brief/b", "goes", "--ttl=1h").code()).isZero();
     Instant expiry = expiry("brief/b").orElseThrow();
     for (String name : List.of("brief.jsonl", "brief.csv")) {
@@ -199,11 +193,11 @@ class KvCommandsIT {
     Path old = directory.resolve("old.csv");
     Files.writeString(old, "key,value,expiresAt\nbrief/c,gone,2001-01-01T00:00:00Z\n");
     assertThat(halcyon("kv", "import", old.toString()).err()).contains("1 records have expired");
-    assertThat(cluster.client().get("brief/c")).isEmpty();
+    assertThat(CLUSTER.client().get("brief/c")).isEmpty();
   }
 
   private Optional<Instant> expiry(String key) {
-    return cluster.client().get(key).orElseThrow().expiresAt();
+    return CLUSTER.client().get(key).orElseThrow().expiresAt();
   }
 
   @Test
@@ -246,7 +240,7 @@ class KvCommandsIT {
     Clients noting =
         (_, timeout) -> {
           timeouts.add(timeout);
-          return new Clients.Lease(cluster.client(), false);
+          return new Clients.Lease(CLUSTER.client(), false);
         };
     var out = new ByteArrayOutputStream();
     try (Terminal terminal = Terminal.of(new ByteArrayInputStream(new byte[0]), out, out, false)) {
@@ -362,28 +356,6 @@ class KvCommandsIT {
     }
     assertThat(halcyon("kv", "get", "beside/a").out()).isEqualTo("1");
     assertThat(piped("lock observe beside --count 1\n", "kv", "shell").out()).isEqualTo("free");
-  }
-
-  @Test
-  void theClusterIsShown() {
-    Run shown = halcyon("admin", "cluster");
-    assertThat(shown.code()).as(shown.err()).isZero();
-    assertThat(shown.out()).contains("n1").contains("active").contains("s2");
-    assertThat(halcyon("admin", "cluster", "-o", "json").out()).startsWith("{\"clusterId\":");
-  }
-
-  @Test
-  void theKeyThatIsAskedForMostIsNamed() {
-    var client = cluster.client().async();
-    for (int round = 0; round < 50; round++) {
-      CompletableFuture.allOf(
-              Stream.generate(() -> client.get("hot/one"))
-                  .limit(100)
-                  .toArray(CompletableFuture[]::new))
-          .join();
-    }
-    assertThat(halcyon("admin", "hot").out()).contains("hot/one");
-    assertThat(halcyon("admin", "hot", "-o", "json").out()).contains("\"key\":\"hot/one\"");
   }
 
   @Test

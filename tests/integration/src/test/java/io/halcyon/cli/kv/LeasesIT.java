@@ -26,9 +26,11 @@ import io.halcyon.client.WatchEvent;
 import io.halcyon.client.WatchSpec;
 import io.halcyon.client.Write;
 import io.halcyon.client.WriteOptions;
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.integration.TestClusters;
 import io.halcyon.proto.v1.AcquireRequest;
 import io.halcyon.proto.v1.DeleteRangeRequest;
 import io.halcyon.proto.v1.DeleteRangeResponse;
@@ -41,7 +43,6 @@ import io.halcyon.rpc.tls.Tls;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.EmbeddedNode;
 import io.halcyon.testkit.Halcyon;
-import io.halcyon.testkit.HalcyonTest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -54,23 +55,22 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Leases, locks and ranges against a real cluster: by the client, the command, and the workload.
-@HalcyonTest(shards = 3)
+/// Leases, locks and ranges: by the client, the command, and the workload.
 class LeasesIT {
+  @RegisterExtension static final TestCluster CLUSTER = TestClusters.ofShards(3);
+
   private static final Duration LONG = Duration.ofMinutes(1);
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final WriteOptions PREVIOUS = WriteOptions.DEFAULT.withPrevious();
 
-  private final EmbeddedCluster cluster;
-  private final HalcyonClient client;
-
-  LeasesIT(EmbeddedCluster cluster) {
-    this.cluster = cluster;
-    this.client = cluster.client().withTimeout(PATIENCE);
-  }
+  private final HalcyonClient client = CLUSTER.client().withTimeout(PATIENCE);
 
   private static WriteOptions leased(long lease) {
     return WriteOptions.DEFAULT.withLease(lease);
@@ -86,7 +86,7 @@ class LeasesIT {
             HalcyonException.class, e -> assertThat(e.failure()).isInstanceOf(kind));
   }
 
-  private List<String> keysOf(long lease) {
+  private static List<String> keysOf(HalcyonClient client, long lease) {
     return client.leases().timeToLive(lease).orElseThrow().keys().stream()
         .map(key -> new String(key, UTF_8))
         .toList();
@@ -103,7 +103,7 @@ class LeasesIT {
     client.put("rev/c", "c");
     client.delete("rev/d");
     HlcTimestamp before = client.put("rev/e", "e", leased(other)).timestamp();
-    assertThat(keysOf(lease)).containsExactly("rev/a", "rev/b");
+    assertThat(keysOf(client, lease)).containsExactly("rev/a", "rev/b");
 
     try (RangeWatch watch = client.watchRange(KeyRange.prefix("rev/"), before)) {
       assertThat(client.leases().revoke(lease)).isTrue();
@@ -146,16 +146,6 @@ class LeasesIT {
   }
 
   @Test
-  void aLeaseAndItsLockSurviveTheRouter() throws IOException {
-    long lease = client.leases().create(LONG);
-    HeldLock lock = client.locks().lock("survivor", lease);
-    cluster.stopRouter();
-    cluster.startRouter();
-    client.put("survivor/key", "1", fenced(lock).withLease(lease));
-    assertThat(keysOf(lease)).containsExactly("survivor/key");
-  }
-
-  @Test
   void aPausedHolderIsFencedOff() {
     Lease lease = client.leases().grant(Duration.ofSeconds(4));
     HeldLock paused = client.locks().lock("paused", lease.id());
@@ -188,7 +178,7 @@ class LeasesIT {
       }
       return true;
     });
-    assertThat(keysOf(lease)).containsExactly("txn/a", "txn/b");
+    assertThat(keysOf(client, lease)).containsExactly("txn/a", "txn/b");
 
     assertFails(
         Failure.WrongValue.class,
@@ -237,7 +227,7 @@ class LeasesIT {
 
   private void overGrpc(Consumer<ManagedChannel> calls) {
     ManagedChannel channel =
-        Grpc.newChannelBuilder(cluster.routerAddress(), InsecureChannelCredentials.create())
+        Grpc.newChannelBuilder(CLUSTER.routerAddress(), InsecureChannelCredentials.create())
             .build();
     try {
       calls.accept(channel);
@@ -310,63 +300,11 @@ class LeasesIT {
   }
 
   @Test
-  void aLeaseBelongsToItsRoleAndNeedsThePrivilegesOnKeys() throws IOException {
-    try (EmbeddedCluster secure = Halcyon.cluster(1).shards(1).tls().start()) {
-      HalcyonClient owner = secure.client().withTimeout(PATIENCE);
-      owner.sql().update("CREATE USER alice PASSWORD 'a'");
-      owner.sql().update("GRANT READ, WRITE ON KEYS 'mine/' TO alice");
-      long foreign = owner.leases().create(LONG);
-      HeldLock held = owner.locks().lock("mine/lock", foreign);
-      Tls login =
-          Tls.client(
-              PemFiles.trusting(secure.directory().resolve("certificates/ca.crt")),
-              new Login("alice", "a"));
-      try (HalcyonClient alice =
-          HalcyonClient.builder()
-              .addresses(secure.routerAddress())
-              .tls(login)
-              .timeout(PATIENCE)
-              .build()) {
-        long own = alice.leases().create(LONG);
-        alice.put("mine/a", "1", leased(own));
-        Stream.<Runnable>of(
-                () -> alice.leases().keepAlive(foreign),
-                () -> alice.leases().revoke(foreign),
-                () -> alice.leases().timeToLive(foreign),
-                () -> alice.put("mine/a", "2", leased(foreign)),
-                () -> alice.locks().release("mine/lock", foreign),
-                () -> alice.locks().proclaim(held.fence(), "alice"),
-                () -> alice.put("other", "2", leased(own)),
-                () -> alice.locks().lock("other", own),
-                () -> alice.count(KeyRange.of("mine/", "n")),
-                () -> alice.deleteRange(KeyRange.of("mine/", "n")),
-                () -> alice.watchRange(KeyRange.of("mine/", "n"), HlcTimestamp.ZERO).poll(PATIENCE))
-            .forEach(call -> assertFails(Failure.Denied.class, call));
-        assertThat(alice.deleteRange(KeyRange.prefix("mine/")).deleted()).isEqualTo(1);
-      }
-    }
-  }
-
-  @Test
-  void aLockSurvivesTheLossOfEachNode() throws IOException {
-    try (Lease lease = client.leases().grant(LONG)) {
-      HeldLock lock = client.locks().lock("nodes", lease.id());
-      for (EmbeddedNode node : cluster.nodes()) {
-        node.stop();
-        client.put("nodes/" + node.number(), "1", fenced(lock).withLease(lease.id()));
-        node.start();
-        cluster.awaitReady(LONG);
-      }
-      assertThat(keysOf(lease.id())).hasSize(3);
-    }
-  }
-
-  @Test
   void aRestoreBringsBackKeysButNoLeasesOrLocks(@TempDir Path directory) throws IOException {
     long lease = client.leases().create(LONG);
     client.put("saved", "1", fenced(client.locks().lock("saved", lease)).withLease(lease));
-    halcyon(cluster, 0, "backup create --to " + directory.resolve("backup"));
-    try (EmbeddedCluster other = Halcyon.cluster(1).shards(1).start()) {
+    halcyon(CLUSTER, 0, "backup create --to " + directory.resolve("backup"));
+    try (TestCluster other = TestClusters.ofShards(1).start()) {
       halcyon(other, 0, "restore --from " + directory.resolve("backup"));
       assertThat(other.client().get("saved")).isPresent();
       assertThat(other.client().leases().timeToLive(lease)).isEmpty();
@@ -377,7 +315,7 @@ class LeasesIT {
   @Test
   void theWorkloadFindsStaleWritesRefused(@TempDir Path directory) throws IOException {
     halcyon(
-        cluster,
+        CLUSTER,
         0,
         "verify --workload=fencing --time=10m --rate=0 --operations-max=300 --seed=4 --report="
             + directory);
@@ -386,13 +324,13 @@ class LeasesIT {
   }
 
   private String kv(int code, String line) {
-    return halcyon(cluster, code, "kv " + line);
+    return halcyon(CLUSTER, code, "kv " + line);
   }
 
-  private static String halcyon(EmbeddedCluster cluster, int code, String line) {
+  private static String halcyon(TestCluster on, int code, String line) {
     var out = new ByteArrayOutputStream();
     try (Terminal terminal = Terminal.of(new ByteArrayInputStream(new byte[0]), out, out, false)) {
-      String[] words = (line + " --router=" + cluster.routerAddress()).split(" ", -1);
+      String[] words = (line + " --router=" + on.routerAddress()).split(" ", -1);
       assertThat(Run.execute(terminal, words))
           .as(() -> line + ": " + out.toString(UTF_8))
           .isEqualTo(code);
@@ -423,7 +361,7 @@ class LeasesIT {
 
   @Test
   void closingAClientRevokesTheLeasesThatItRenews() {
-    HalcyonClient closed = HalcyonClient.connect(cluster.routerAddress()).withTimeout(PATIENCE);
+    HalcyonClient closed = HalcyonClient.connect(CLUSTER.routerAddress()).withTimeout(PATIENCE);
     Lease renewed = closed.leases().grant(LONG);
     Lease left = closed.leases().grant(LONG);
     left.stopRenewing();
@@ -439,5 +377,81 @@ class LeasesIT {
     assertThat(client.leases().revoke(left.id())).isTrue();
     lock.close();
     renewed.close();
+  }
+
+  @Nested
+  @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+  class OnRealNodesWithUsers {
+    private final EmbeddedCluster cluster;
+    private final HalcyonClient owner;
+
+    OnRealNodesWithUsers() throws IOException {
+      cluster = Halcyon.cluster(3).shards(3).tls().start();
+      owner = cluster.client().withTimeout(PATIENCE);
+    }
+
+    @AfterAll
+    void stop() {
+      cluster.close();
+    }
+
+    @Test
+    void aLeaseAndItsLockSurviveTheRouter() throws IOException {
+      long lease = owner.leases().create(LONG);
+      HeldLock lock = owner.locks().lock("survivor", lease);
+      cluster.stopRouter();
+      cluster.startRouter();
+      owner.put("survivor/key", "1", fenced(lock).withLease(lease));
+      assertThat(keysOf(owner, lease)).containsExactly("survivor/key");
+    }
+
+    @Test
+    void aLockSurvivesTheLossOfEachNode() throws IOException {
+      try (Lease lease = owner.leases().grant(LONG)) {
+        HeldLock lock = owner.locks().lock("nodes", lease.id());
+        for (EmbeddedNode node : cluster.nodes()) {
+          node.stop();
+          owner.put("nodes/" + node.number(), "1", fenced(lock).withLease(lease.id()));
+          node.start();
+          cluster.awaitReady(LONG);
+        }
+        assertThat(keysOf(owner, lease.id())).hasSize(3);
+      }
+    }
+
+    @Test
+    void aLeaseBelongsToItsRoleAndNeedsThePrivilegesOnKeys() throws IOException {
+      owner.sql().update("CREATE USER alice PASSWORD 'a'");
+      owner.sql().update("GRANT READ, WRITE ON KEYS 'mine/' TO alice");
+      long foreign = owner.leases().create(LONG);
+      HeldLock held = owner.locks().lock("mine/lock", foreign);
+      Tls login =
+          Tls.client(
+              PemFiles.trusting(cluster.directory().resolve("certificates/ca.crt")),
+              new Login("alice", "a"));
+      try (HalcyonClient alice =
+          HalcyonClient.builder()
+              .addresses(cluster.routerAddress())
+              .tls(login)
+              .timeout(PATIENCE)
+              .build()) {
+        long own = alice.leases().create(LONG);
+        alice.put("mine/a", "1", leased(own));
+        Stream.<Runnable>of(
+                () -> alice.leases().keepAlive(foreign),
+                () -> alice.leases().revoke(foreign),
+                () -> alice.leases().timeToLive(foreign),
+                () -> alice.put("mine/a", "2", leased(foreign)),
+                () -> alice.locks().release("mine/lock", foreign),
+                () -> alice.locks().proclaim(held.fence(), "alice"),
+                () -> alice.put("other", "2", leased(own)),
+                () -> alice.locks().lock("other", own),
+                () -> alice.count(KeyRange.of("mine/", "n")),
+                () -> alice.deleteRange(KeyRange.of("mine/", "n")),
+                () -> alice.watchRange(KeyRange.of("mine/", "n"), HlcTimestamp.ZERO).poll(PATIENCE))
+            .forEach(call -> assertFails(Failure.Denied.class, call));
+        assertThat(alice.deleteRange(KeyRange.prefix("mine/")).deleted()).isEqualTo(1);
+      }
+    }
   }
 }

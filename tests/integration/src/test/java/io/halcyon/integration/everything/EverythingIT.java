@@ -65,7 +65,7 @@ class EverythingIT {
   EverythingIT() throws IOException, SQLException {
     cluster = Halcyon.cluster(1).shards(2).start();
     samples = SampleDatabase.ofEverything(conninfo(DATABASE));
-    cluster.client().sql().update("CREATE DATABASE " + DATABASE);
+    cluster.client().withTimeout(PATIENCE).sql().update("CREATE DATABASE " + DATABASE);
     connection = connect(cluster, DATABASE);
     source = Sql.over(connection);
   }

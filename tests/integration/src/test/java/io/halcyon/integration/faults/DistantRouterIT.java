@@ -8,6 +8,7 @@ import io.halcyon.client.Action;
 import io.halcyon.client.Feed;
 import io.halcyon.client.FeedSpec;
 import io.halcyon.client.HalcyonClient;
+import io.halcyon.client.KeyRange;
 import io.halcyon.client.Program;
 import io.halcyon.client.Scan;
 import io.halcyon.client.SqlClient;
@@ -24,7 +25,8 @@ import io.halcyon.router.ListenConfig;
 import io.halcyon.router.Router;
 import io.halcyon.router.RouterConfig;
 import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.HalcyonTest;
+import io.halcyon.testkit.WithSpreadTables;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -41,6 +43,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Transactions without conflicts commit through a distant router at their first attempt, beside
 /// everything that makes leaders close timestamps promptly. The neighbours use a near router.
 @Timeout(300)
+@HalcyonTest(nodes = 1, shards = 3)
+@WithSpreadTables
 class DistantRouterIT {
   private static final Duration ROUND_TRIP = Duration.ofMillis(150);
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -54,21 +58,27 @@ class DistantRouterIT {
 
   @TempDir Path archive;
 
-  // A leader keeps closing promptly for a while, so each neighbour gets a cluster of its own.
+  // A leader keeps closing promptly for a while, so a failure may be an earlier neighbour's.
   @ParameterizedTest
   @EnumSource
-  void noTransactionRestartsBeside(Neighbour neighbour) throws Exception {
-    try (EmbeddedCluster cluster =
-            Halcyon.cluster(1).shards(3).spreadTables().readyWithin(PATIENCE).start();
-        Router near = nearRouter(cluster);
+  void noTransactionRestartsBeside(Neighbour neighbour, EmbeddedCluster cluster) throws Exception {
+    // A new router has learned nothing about its distance.
+    cluster.network().delay(Duration.ZERO, Duration.ZERO);
+    cluster.stopRouter();
+    cluster.startRouter();
+    cluster.awaitReady(PATIENCE);
+    try (Router near = nearRouter(cluster);
+        HalcyonClient distant =
+            HalcyonClient.builder().addresses(cluster.routerAddress()).timeout(PATIENCE).build();
         HalcyonClient nearClient =
             HalcyonClient.builder().addresses(near.grpcAddress()).timeout(PATIENCE).build();
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      HalcyonClient distant = cluster.client().withTimeout(PATIENCE);
+      distant.deleteRange(KeyRange.prefix("kv/"));
       distant
           .sql()
           .update(
               """
+              DROP TABLE IF EXISTS scanned, children, parents, unrelated;
               CREATE TABLE scanned (id int PRIMARY KEY, n int);
               CREATE TABLE parents (id int PRIMARY KEY);
               CREATE TABLE children (id serial PRIMARY KEY, parent int REFERENCES parents);

@@ -19,7 +19,8 @@ import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.reflection.v1.ServiceResponse;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
-import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.HalcyonTest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,11 +30,11 @@ import org.junit.jupiter.api.Test;
 
 /// What grpcurl does: finds services, their methods and messages by server reflection alone, and
 /// calls them. No generated class of Halcyon's is used.
+@HalcyonTest(nodes = 1)
 class ReflectionIT {
   @Test
-  void aReflectionClientListsDescribesAndCallsARouter() throws Exception {
-    try (var cluster = Halcyon.cluster(1).shards(1).start();
-        var server = new Reflected(cluster.routerAddress())) {
+  void aReflectionClientListsDescribesAndCallsARouter(EmbeddedCluster cluster) throws Exception {
+    try (var server = new Reflected(cluster.routerAddress())) {
       assertThat(server.services())
           .contains(
               "halcyon.v1.Kv",
@@ -59,9 +60,8 @@ class ReflectionIT {
   }
 
   @Test
-  void aReflectionClientListsAndAsksANode() throws Exception {
-    try (var cluster = Halcyon.cluster(1).shards(1).start();
-        var server = new Reflected(cluster.node(1).config().rpcListen())) {
+  void aReflectionClientListsAndAsksANode(EmbeddedCluster cluster) throws Exception {
+    try (var server = new Reflected(cluster.node(1).config().rpcListen())) {
       assertThat(server.services())
           .contains(
               "halcyon.v1.Admin",

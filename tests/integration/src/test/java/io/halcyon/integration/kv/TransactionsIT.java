@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.client.Entry;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.TransactionContext;
+import io.halcyon.integration.TestClusters;
 import io.halcyon.testkit.Halcyon;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -58,7 +59,7 @@ class TransactionsIT {
 
   @Test
   void singleOperationsAndTransactionsSeeEachOther() throws Exception {
-    try (var cluster = Halcyon.cluster(3).shards(2).directory(directory).start();
+    try (var cluster = TestClusters.ofShards(2).start();
         ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
       HalcyonClient client = cluster.client().withTimeout(Duration.ofSeconds(60));
       List<Future<?>> increments = new ArrayList<>();

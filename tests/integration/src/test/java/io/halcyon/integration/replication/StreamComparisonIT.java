@@ -3,10 +3,11 @@ package io.halcyon.integration.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.halcyon.cluster.TestCluster;
 import io.halcyon.core.testing.SeededTest;
+import io.halcyon.integration.TestClusters;
 import io.halcyon.sql.pgoutput.MessageText;
 import io.halcyon.testkit.Jdbc;
-import io.halcyon.testkit.SharedCluster;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// each change with the description of its relation, and the ends of the transactions.
 @Tag("environment")
 class StreamComparisonIT {
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3).spreadTables();
+  @RegisterExtension static final TestCluster CLUSTER = TestClusters.ofShards(3).spreadTables();
 
   private static final int TRANSACTIONS = 40;
   private static final String NAME = "compared";

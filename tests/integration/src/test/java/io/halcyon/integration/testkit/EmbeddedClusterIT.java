@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.client.Entry;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.Scan;
+import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -17,7 +19,7 @@ class EmbeddedClusterIT {
   @TempDir Path directory;
 
   @Test
-  void dataIsKeptOverARestartOfTheWholeCluster() throws Exception {
+  void dataIsKeptOverARestartOfTheWholeClusterWhichGoesOnWithoutOneNode() throws Exception {
     try (var cluster = Halcyon.cluster(3).shards(2).directory(directory).start()) {
       HalcyonClient client = cluster.client();
       for (int i = 0; i < 50; i++) {
@@ -30,23 +32,23 @@ class EmbeddedClusterIT {
       HalcyonClient client = cluster.client();
       assertThat(keys(client)).isEqualTo(expectedKeys());
       assertThat(client.increment("counter", 1).value()).isEqualTo(6);
+      goesOnWithoutOneNode(cluster);
     }
   }
 
-  @Test
-  void theClusterGoesOnWithoutOneNode() throws Exception {
-    try (var cluster = Halcyon.cluster(3).shards(2).directory(directory).start()) {
-      HalcyonClient client = cluster.client().withTimeout(Duration.ofSeconds(30));
-      client.put("a", "1");
-      cluster.node(2).kill();
-      client.put("a", "2");
-      cluster.node(2).start();
-      cluster.awaitReady(Duration.ofSeconds(60));
-      cluster.node(1).stop();
-      client.put("b", "3");
-      assertThat(client.get("a").map(Entry::text)).contains("2");
-      assertThat(client.get("b").map(Entry::text)).contains("3");
-    }
+  private static void goesOnWithoutOneNode(EmbeddedCluster cluster) throws IOException {
+    HalcyonClient client = cluster.client().withTimeout(Duration.ofSeconds(30));
+    client.put("a", "1");
+
+    cluster.node(2).kill();
+    client.put("a", "2");
+    cluster.node(2).start();
+    cluster.awaitReady(Duration.ofSeconds(60));
+    cluster.node(1).stop();
+    client.put("b", "3");
+
+    assertThat(client.get("a").map(Entry::text)).contains("2");
+    assertThat(client.get("b").map(Entry::text)).contains("3");
   }
 
   private static List<String> keys(HalcyonClient client) {
