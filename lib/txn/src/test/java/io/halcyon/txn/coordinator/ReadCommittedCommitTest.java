@@ -48,6 +48,22 @@ class ReadCommittedCommitTest {
     assertThat(txn.say(commit())).isInstanceOf(TxnResult.MustRestart.class);
   }
 
+  /// Its next attempt would hold that lock out of order, and could deadlock.
+  @Test
+  void anAttemptThatFailsAfterItsPreparesKeepsNoLock() {
+    statement();
+    txn.say(lock("c1", LockMode.EXCLUSIVE));
+    txn.say(validated("a2"));
+    cluster.put("a2", "other");
+    statement();
+    txn.say(put("a1", "mine"));
+    txn.say(put("b1", "mine"));
+    assertThat(txn.say(commit())).isInstanceOf(TxnResult.MustRestart.class);
+
+    assertThat(cluster.begin(Isolation.READ_COMMITTED).say(lock("c1", LockMode.EXCLUSIVE)))
+        .isInstanceOf(TxnResult.Locked.class);
+  }
+
   @Test
   void itCommitsAboveWhatItHasLocked() {
     txn.say(lock("a2", LockMode.SHARED));
