@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Measures CPU time for ./halcyon build and tests/run. The budgets of the tests are multiples of a
-# build without earlier classes, which makes them independent of the machine.
+# Measures CPU time for ./halcyon build and tests/run. The tests report theirs as a multiple of a
+# build without earlier classes, which makes it independent of the machine.
 
 BUILD_CPU_FILE=target/build-cpu-seconds
 
