@@ -75,6 +75,7 @@ public final class AnswerCorpus {
           "extension-users",
           "exact-drops",
           "null-guards",
+          "lateral-guards",
           "long-paths",
           "tpch",
           "migration",

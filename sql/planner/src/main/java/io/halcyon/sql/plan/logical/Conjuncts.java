@@ -207,8 +207,6 @@ public final class Conjuncts {
     boolean passes =
         columns(expression).stream()
             .allMatch(i -> i < projection.size() && movable(projection.get(i)));
-    return passes && substitutable(expression, projection)
-        ? substitute(expression, projection::get)
-        : null;
+    return passes && substitutable(expression, projection) ? inline(expression, projection) : null;
   }
 }

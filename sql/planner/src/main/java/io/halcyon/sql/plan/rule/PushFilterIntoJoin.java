@@ -31,13 +31,13 @@ final class PushFilterIntoJoin implements Rule {
   @Override
   public @Nullable BoundQuery apply(BoundQuery node, RuleContext context) {
 
-    if (!(node instanceof Filter(Join join, var condition))) {
+    if (!(node instanceof Filter filter && filter.input() instanceof Join join)) {
       return null;
     }
     int leftWidth = join.left().columns().size();
     List<BoundExpression> pushed = new ArrayList<>();
     List<BoundExpression> kept = new ArrayList<>();
-    List<BoundExpression> conjuncts = Conjuncts.of(condition);
+    List<BoundExpression> conjuncts = Conjuncts.of(filter.condition());
     for (BoundExpression conjunct : conjuncts) {
       BitSet columns = Conjuncts.columns(conjunct);
       boolean fits =
@@ -47,7 +47,7 @@ final class PushFilterIntoJoin implements Rule {
             case RIGHT -> !join.lateral() && columns.nextSetBit(0) >= leftWidth;
             case FULL -> false;
           };
-      (fits && context.isPushable(conjunct, conjuncts) ? pushed : kept).add(conjunct);
+      (fits && context.belongsBelow(conjunct, conjuncts, filter) ? pushed : kept).add(conjunct);
     }
     return pushed.isEmpty() ? null : LogicalPlans.filter(push(join, pushed), kept);
   }

@@ -29,7 +29,7 @@ final class PushJoinCondition implements Rule {
   @Override
   public @Nullable BoundQuery apply(BoundQuery node, RuleContext context) {
 
-    if (!(node instanceof Join join) || join.lateral() || join.kind() == Kind.FULL) {
+    if (!(node instanceof Join join) || join.kind() == Kind.FULL) {
       return null;
     }
     int leftWidth = join.left().columns().size();
@@ -39,9 +39,14 @@ final class PushJoinCondition implements Rule {
     for (BoundExpression conjunct : Conjuncts.of(join.condition())) {
       BitSet columns = Conjuncts.columns(conjunct);
       boolean movable = Conjuncts.movable(conjunct);
-      if (movable && join.kind() != Kind.LEFT && columns.length() <= leftWidth) {
+      if (join.kind() != Kind.LEFT
+          && columns.length() <= leftWidth
+          && (movable || LateralGuards.isGuard(columns, asInner(join)))) {
         left.add(conjunct);
-      } else if (movable && join.kind() != Kind.RIGHT && columns.nextSetBit(0) >= leftWidth) {
+      } else if (join.kind() != Kind.RIGHT
+          && !join.lateral()
+          && columns.nextSetBit(0) >= leftWidth
+          && (movable || LateralGuards.isGuard(columns, asInner(join)))) {
         right.add(BoundTrees.shift(conjunct, -leftWidth));
       } else {
         on.add(conjunct);
@@ -54,7 +59,12 @@ final class PushJoinCondition implements Rule {
             LogicalPlans.filter(join.left(), left),
             LogicalPlans.filter(join.right(), right),
             Conjuncts.allOrNull(on),
-            false,
+            join.lateral(),
             join.columns());
+  }
+
+  /// A join's own condition may be pushed into the input that a filter above it may not.
+  private static Join asInner(Join join) {
+    return new Join(Kind.INNER, join.left(), join.right(), null, join.lateral(), join.columns());
   }
 }

@@ -47,6 +47,13 @@ public record RuleContext(PlanningContext planning, CardinalityEstimator estimat
     return isPushable(predicate) && !isGuarded(predicate, conjuncts);
   }
 
+  /// Returns whether a conjunct of a filter should be checked within the filter's input.
+  boolean belongsBelow(BoundExpression predicate, List<BoundExpression> conjuncts, Filter filter) {
+    return (isPushable(predicate)
+            || LateralGuards.isGuard(Conjuncts.columns(predicate), filter.input()))
+        && !isGuarded(predicate, conjuncts);
+  }
+
   /// Returns whether a predicate must be evaluated after a volatile or correlated conjunct.
   /// PostgreSQL also evaluates such conjuncts last, with two exceptions. They precede an `IN`
   /// subquery, which is a join there. A SQL function that validates a string is inlined there, so
@@ -75,7 +82,8 @@ public record RuleContext(PlanningContext planning, CardinalityEstimator estimat
     List<BoundExpression> kept = new ArrayList<>();
     List<BoundExpression> conjuncts = Conjuncts.of(filter.condition());
     for (BoundExpression conjunct : conjuncts) {
-      BoundExpression rewritten = isPushable(conjunct, conjuncts) ? below.apply(conjunct) : null;
+      BoundExpression rewritten =
+          belongsBelow(conjunct, conjuncts, filter) ? below.apply(conjunct) : null;
       if (rewritten == null) {
         kept.add(conjunct);
       } else {
