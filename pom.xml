@@ -134,6 +134,8 @@
 
   <dependencyManagement>
     <dependencies>
+      <!-- pgjdbc's annotations: javac warns without them when Error Prone reads the driver's classes. -->
+      <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>4.5.0</version></dependency>
       <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>

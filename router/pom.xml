@@ -26,8 +26,7 @@
     <!-- Users who feed Kafka bring its client: docs/develop/change-feeds.md. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
-    <!-- The driver's annotations: javac warns without them when Error Prone reads the driver's classes. -->
-    <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>4.5.0</version></dependency>
+    <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>core</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>txn</artifactId><type>test-jar</type><scope>test</scope></dependency>
