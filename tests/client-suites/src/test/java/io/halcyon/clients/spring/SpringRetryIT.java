@@ -84,6 +84,7 @@ class SpringRetryIT {
             });
           } finally {
             cluster.network().heal();
+            cluster.awaitReady(Duration.ofMinutes(1));
           }
         });
   }
