@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// and npm. The reports are in `target/chaos`.
 @Tag("chaos")
 @Tag("environment")
+@Tag("release")
 class PaymentsExampleIT {
   @TempDir static Path example;
 
@@ -35,7 +36,6 @@ class PaymentsExampleIT {
 
   /// All eight customers have a payment in flight at each kill, and one that commits is enough.
   @Test
-  @Tag("release")
   void aRetryAfterAnUnknownOutcomePaysTwice() throws IOException, InterruptedException {
     Ended chaos = chaos("naive", "kill-router", 20);
 

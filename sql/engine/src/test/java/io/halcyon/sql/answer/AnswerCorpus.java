@@ -75,7 +75,6 @@ public final class AnswerCorpus {
           "extension-users",
           "exact-drops",
           "null-guards",
-          "lateral-guards",
           "long-paths",
           "tpch",
           "migration",
@@ -173,7 +172,8 @@ public final class AnswerCorpus {
           "plpgsql-checks",
           "settings",
           "unchecked",
-          "introspection");
+          "introspection",
+          "lateral-guards");
 
   private AnswerCorpus() {}
 

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("slow")
+@Tag("release")
 class JooqIT {
   @RegisterExtension static final ClusterOfSuites CLUSTER = new ClusterOfSuites();
 

@@ -152,6 +152,7 @@ class DumpIT {
   }
 
   @Test
+  @Tag("release")
   void aDumpRestoresIntoPostgresqlAndMeansTheSameThere() throws IOException {
     Database source = ours("leaving");
     Database target = theirs("leaving");

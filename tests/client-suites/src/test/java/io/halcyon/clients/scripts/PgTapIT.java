@@ -13,6 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// Installs pgTAP from its SQL script, Debian's or the one that `PGTAP_SQL` names, and runs the
 /// tests of `src/test/pgtap`.
 @Tag("environment")
+@Tag("release")
 class PgTapIT {
   @RegisterExtension static final ClusterOfSuites CLUSTER = new ClusterOfSuites();
 

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ class ClusterControlIT {
   }
 
   @Test
+  @Tag("release")
   void aFailedStartLeavesNoProcessAndTheNextOneServesTheConsoles() throws Exception {
     int port = FreePorts.take();
     // The second router's console takes the next port.

@@ -168,6 +168,7 @@ class EverythingIT {
   }
 
   @Test
+  @Tag("release")
   void aContinuousBackupRestoresAnEarlierMoment() throws Exception {
     String place = directory.resolve("continuous").toString();
     halcyon(cluster, "backup continuous --rounds=1", "--in=" + place);
@@ -194,6 +195,7 @@ class EverythingIT {
   }
 
   @Test
+  @Tag("release")
   void aDatabaseIsCopiedAsATemplate() throws SQLException {
     source.run("CREATE DATABASE copied TEMPLATE " + DATABASE);
     Contents earlier = expected;
@@ -272,6 +274,7 @@ class EverythingIT {
 
   @Test
   @Tag("environment")
+  @Tag("release")
   void aDumpRestores() throws Exception {
     String archive = directory.resolve("archive").toString();
     source.run("CREATE DATABASE dumped");
@@ -362,6 +365,7 @@ class EverythingIT {
   }
 
   @Test
+  @Tag("release")
   void aSubscriptionCopiesAndFollows() throws SQLException {
     assertSubscriptionFollows(this::changeTwice);
   }

@@ -354,6 +354,7 @@ class ConsoleIT {
 
   @Test
   @Tag("environment")
+  @Tag("release")
   void anUndoIsShownAndHarmlessToRepeatAndFailsTheWaitingCommand() throws Exception {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor();
         var plain = Halcyon.cluster(1).shards(2).start();

@@ -108,6 +108,7 @@ class CutoverIT {
   }
 
   @Test
+  @Tag("release")
   void aSwitchoverComparesAllRowsItself() {
     MigratedDatabase shop =
         create(
@@ -174,6 +175,7 @@ class CutoverIT {
   }
 
   @Test
+  @Tag("release")
   void copiesOfTheSourceAreRefusedAndTheOriginalKeepsWorking() {
     MigratedDatabase shop =
         create(
@@ -248,6 +250,7 @@ class CutoverIT {
   }
 
   @Test
+  @Tag("release")
   void aMigrationWithoutBaselinesCanBeContinued() throws IOException {
     MigratedDatabase shop =
         create("released", Files.readString(Path.of("src", "test", "resources", "migrated.sql")));

@@ -214,6 +214,7 @@ class MigrateIT {
   }
 
   @Test
+  @Tag("release")
   void anInterruptedSwitchCanGoEitherWay() throws IOException {
     start(Version.NEWEST, "interrupted");
     int orders = 1200;

@@ -50,6 +50,7 @@ class MigrationWithoutSuperuserIT {
   }
 
   @Test
+  @Tag("release")
   void aRoleThatCannotSubscribeCutsOverWithoutAWayBack() throws SQLException {
     try (PrivatePostgres postgres = PrivatePostgres.start(Version.V15)) {
       Shop shop = Shop.create(postgres, "one_way");

@@ -411,6 +411,7 @@ class SpreadingIT {
   }
 
   @Test
+  @Tag("release")
   void aWriterThatNeverEndsFailsAtLastAndItsWaitersCanBeCancelled() throws Exception {
     shrinkAndRelease();
     run(other, "begin isolation level read committed", "update t set v = 5 where id = 1");

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -107,6 +108,7 @@ class SqlRequestIdsIT {
   }
 
   @Test
+  @Tag("release")
   void retriesAfterAKilledRouterAndNodeTakeEffectOnce(@TempDir Path directory) throws Exception {
     first.run(
         "CREATE TABLE payments (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), n int)",
