@@ -324,6 +324,10 @@ public final class Dispatcher {
       return 0;
     }
     OverdueAttempt overdue = operation.overdue;
+    if (overdue != null && isDeposed(operation)) {
+      overdue.discardConfirmations();
+      return 0;
+    }
     if (operation.deadlineNanos - nowNanos() <= 0 && !tryRenewDeadline(operation)) {
       return 0;
     }
@@ -341,6 +345,15 @@ public final class Dispatcher {
     }
     long left = Math.min(overdue.probe(link), operation.deadlineNanos - nowNanos());
     return Math.max(0, left);
+  }
+
+  /// A leader that is cut off from the other nodes is the last to know, and still confirms probes.
+  private boolean isDeposed(Operation operation) {
+    ShardRoute route = operation.route;
+    long leader = route == null ? 0 : route.leader();
+    return !operation.wasSentToAnyReplica()
+        && ((leader != 0 && leader != operation.targetNode)
+            || view.current().isDown(operation.targetNode));
   }
 
   /// Renews an operation's deadline if its caller would only send it again.

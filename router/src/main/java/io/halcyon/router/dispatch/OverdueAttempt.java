@@ -40,6 +40,11 @@ final class OverdueAttempt {
     return left;
   }
 
+  void discardConfirmations() {
+    confirmations = prober.confirmations();
+    confirmed = false;
+  }
+
   /// Returns whether the node is known to be merely slow.
   boolean isLeaderConfirmed() {
     return confirmed || prober.confirmations() != confirmations;

@@ -9,6 +9,7 @@ import io.halcyon.core.testing.VirtualLoop;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.ShardFragmentRequest;
+import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.router.fake.Deadlines;
 import io.halcyon.router.fake.FakeCluster;
 import io.halcyon.router.shardmap.ClusterView;
@@ -144,6 +145,30 @@ class SlowLeaderTest {
     loop.pass(1_999);
     assertThat(attempts).containsExactly(1L);
     loop.pass(1);
+    assertThat(attempts).hasSize(2).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void aLeaderThatStillConfirmsIsLeftOnceAnotherHasAnswered() {
+    var _ = send(10);
+    loop.pass(1_500);
+
+    Objects.requireNonNull(view.current().route(1)).confirmLeader(2);
+    loop.pass(500);
+
+    assertThat(attempts).containsExactly(1L, 2L);
+  }
+
+  @Test
+  void aLeaderThatStillConfirmsIsLeftOnceItsNodeIsDeclaredDown() {
+    var _ = send(10);
+    loop.pass(1_500);
+
+    var state = cluster.state().toBuilder();
+    state.getNodesBuilder(0).setLiveness(NodeRecord.Liveness.DOWN);
+    view.accept(state.setVersion(state.getVersion() + 1).build());
+    loop.pass(500);
+
     assertThat(attempts).hasSize(2).doesNotHaveDuplicates();
   }
 
