@@ -56,6 +56,7 @@ final class NodeRoute implements AutoCloseable {
   private final Set<ManagedChannel> channels = ConcurrentHashMap.newKeySet();
   private final Semaphore suspicions = new Semaphore(0);
   private volatile NodePath path;
+  private volatile @Nullable NodePath draining;
   // These two are guarded by this object's lock.
   private @Nullable Thread prober;
   private boolean closed;
@@ -75,7 +76,13 @@ final class NodeRoute implements AutoCloseable {
     return channel;
   }
 
+  /// The unanswered ping may be that of a tunnel which the router has left, but still has calls.
   void suspect() {
+    NodePath left = draining;
+    if (left != null) {
+      draining = null;
+      left.abort();
+    }
     path.suspect();
   }
 
@@ -269,6 +276,7 @@ final class NodeRoute implements AutoCloseable {
       old.abort();
     } else {
       old.drain();
+      draining = old.isRelayed() ? old : null;
     }
   }
 

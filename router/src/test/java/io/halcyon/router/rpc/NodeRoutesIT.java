@@ -1,6 +1,7 @@
 package io.halcyon.router.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
@@ -81,10 +82,15 @@ class NodeRoutesIT {
           echo(channel);
         }
 
+        var inTunnel = RoutersGrpc.newBlockingStub(channel).ask(Echo.NEVER_ENDS);
+        var _ = inTunnel.next();
         cutPorts.clear();
         sockets.release();
         Eventually.holds("the link is direct", PATIENCE, () -> routes.relayedLinks().isEmpty());
         cutPorts.addAll(List.of(two.port(), three.port()));
+        routes.onUnansweredPing(address(target));
+        // A tunnel that the router has left would break by itself too, but as a cancelled call.
+        assertThatThrownBy(inTunnel::hasNext).hasMessageContaining("Network closed");
         echo(channel);
       } finally {
         cutPorts.clear();
@@ -133,10 +139,14 @@ class NodeRoutesIT {
   }
 
   private static final class Echo extends RoutersGrpc.RoutersImplBase {
+    static final RelayedQuestion NEVER_ENDS = RelayedQuestion.getDefaultInstance();
+
     @Override
     public void ask(RelayedQuestion question, StreamObserver<RelayedAnswer> answers) {
       answers.onNext(RelayedAnswer.newBuilder().setAnswer(question.getQuestion()).build());
-      answers.onCompleted();
+      if (!question.equals(NEVER_ENDS)) {
+        answers.onCompleted();
+      }
     }
   }
 
