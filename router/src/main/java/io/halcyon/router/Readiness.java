@@ -23,7 +23,8 @@ import org.slf4j.event.Level;
 ///
 /// A router that no node answers refuses work. One that reaches any node does not, because it may
 /// still serve some shards or stale reads, and an election soon ends. The gRPC health service
-/// reports the silence earlier, so that clients with another router move there.
+/// reports the silence earlier, and also that of a majority, so that clients with another router
+/// move there.
 ///
 /// Thread-safe.
 final class Readiness implements ClockWatch.Host, AutoCloseable {
@@ -49,6 +50,7 @@ final class Readiness implements ClockWatch.Host, AutoCloseable {
 
   // Guarded by this.
   private boolean suspect;
+  private boolean inMinority;
   private long suspectNanos;
   private Consumer<Boolean> health = _ -> {};
 
@@ -77,7 +79,7 @@ final class Readiness implements ClockWatch.Host, AutoCloseable {
   }
 
   private synchronized void publish() {
-    health.accept(!suspect && problem().isEmpty());
+    health.accept(!suspect && !inMinority && problem().isEmpty());
   }
 
   /// Returns why the router is not ready.
@@ -117,14 +119,14 @@ final class Readiness implements ClockWatch.Host, AutoCloseable {
 
   @Override
   public synchronized void checked() {
-    long silenceNanos =
-        Math.min(
-            Objects.requireNonNull(watch).silence().toNanos(), clock.monotonicNanos() - stateNanos);
+    ClockWatch polls = Objects.requireNonNull(watch);
+    long silenceNanos = Math.min(polls.silence().toNanos(), clock.monotonicNanos() - stateNanos);
     long now = clock.monotonicNanos();
     if (!suspect) {
       suspectNanos = now;
     }
     suspect = silenceNanos >= limitNanos(SUSPECT_AFTER, suspect);
+    inMinority = polls.majoritySilence().toNanos() >= limitNanos(SUSPECT_AFTER, inMinority);
     boolean silent =
         silenceNanos >= limitNanos(UNRESPONSIVE_MAX, gate.isCutOff())
             && now - suspectNanos >= CONFIRMATION.toNanos();

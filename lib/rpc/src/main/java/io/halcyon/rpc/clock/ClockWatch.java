@@ -78,6 +78,11 @@ public final class ClockWatch implements AutoCloseable {
   private final ScheduledExecutorService loop;
   private final Map<String, NodeReading> readings = new HashMap<>();
   private final Set<String> inFlight = new HashSet<>();
+
+  /// When the first of an address's unanswered polls was sent.
+  private final Map<String, Long> silentSince = new HashMap<>();
+
+  private volatile long majoritySilenceNanos;
   private volatile @Nullable BackgroundTimer ticks;
   private volatile long respondedNanos;
   private volatile long failedNanos;
@@ -109,6 +114,11 @@ public final class ClockWatch implements AutoCloseable {
   /// Returns how long the nodes have been polled without any response.
   public Duration silence() {
     return Duration.ofNanos(Math.max(0, failedNanos - respondedNanos));
+  }
+
+  /// Returns how long the polls have reached no majority of the system shard's nodes.
+  public Duration majoritySilence() {
+    return Duration.ofNanos(majoritySilenceNanos);
   }
 
   /// Converts a reading to the protobuf form that nodes send.
@@ -199,6 +209,7 @@ public final class ClockWatch implements AutoCloseable {
         // A founding node without a cluster id serves nothing yet, but its clock counts.
       } else {
         respondedNanos = now;
+        silentSince.remove(address);
       }
       if (now - sentNanos <= ROUND_TRIP_MAX.toNanos()
           && !hello.getRpcAddress().equals(host.ownAddress())) {
@@ -222,8 +233,14 @@ public final class ClockWatch implements AutoCloseable {
     public void onError(Throwable thrown) {
       switch (Status.fromThrowable(thrown).getCode()) {
         // Only a running server returns this status.
-        case UNIMPLEMENTED -> respondedNanos = clock.monotonicNanos();
-        default -> failedNanos = clock.monotonicNanos();
+        case UNIMPLEMENTED -> {
+          respondedNanos = clock.monotonicNanos();
+          silentSince.remove(address);
+        }
+        default -> {
+          failedNanos = clock.monotonicNanos();
+          silentSince.putIfAbsent(address, sentNanos);
+        }
       }
       inFlight.remove(address);
     }
@@ -243,7 +260,21 @@ public final class ClockWatch implements AutoCloseable {
       log.atInfo().log("the wall clock agrees with the cluster time again");
     }
     logged = problem;
+    measureMajoritySilence();
     host.checked();
+  }
+
+  private void measureMajoritySilence() {
+    Set<String> voters = voters();
+    silentSince.keySet().retainAll(voters);
+    long now = clock.monotonicNanos();
+    majoritySilenceNanos =
+        voters.stream()
+            .mapToLong(voter -> now - silentSince.getOrDefault(voter, now))
+            .sorted()
+            .skip(voters.size() / 2)
+            .findFirst()
+            .orElse(0);
   }
 
   private ClockSurvey survey(ClockReading own) {

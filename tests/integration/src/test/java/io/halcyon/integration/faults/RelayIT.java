@@ -8,6 +8,9 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.health.v1.HealthGrpc;
 import io.halcyon.certificates.LocalCertificates;
 import io.halcyon.certificates.Subject;
 import io.halcyon.client.Watch;
@@ -38,6 +41,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -111,6 +115,31 @@ class RelayIT {
       writeAndSee(watch, "direct again");
       assertThat(PrometheusText.of(cluster.routerHttpAddress()).series().keySet())
           .noneMatch(series -> series.startsWith("halcyon_router_link_relayed"));
+    }
+  }
+
+  @Test
+  void aRouterThatReachesNoMajorityTellsClientsToPreferAnother() throws IOException {
+    var voters = ClusterStates.state(cluster).getShards(0).getReplicasList();
+    LocalCertificates files = new LocalCertificates(cluster.directory().resolve("certificates"));
+    EventLoops asClient = EventLoops.start(1, Tls.client(PemFiles.trusting(files.authority())));
+    ManagedChannel channel = Channels.open(cluster.routerAddress(), asClient);
+    Supplier<ServingStatus> health =
+        () ->
+            HealthGrpc.newBlockingStub(channel)
+                .check(HealthCheckRequest.getDefaultInstance())
+                .getStatus();
+    try {
+      voters.stream()
+          .limit(voters.size() / 2 + 1)
+          .forEach(replica -> cluster.network().isolate(node(replica.getNode())));
+      Eventually.holds("not serving", PATIENCE, () -> health.get() == ServingStatus.NOT_SERVING);
+
+      cluster.network().heal();
+      Eventually.holds("serving", PATIENCE, () -> health.get() == ServingStatus.SERVING);
+    } finally {
+      channel.shutdownNow();
+      asClient.close();
     }
   }
 
