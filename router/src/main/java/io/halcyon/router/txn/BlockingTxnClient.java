@@ -1,5 +1,6 @@
 package io.halcyon.router.txn;
 
+import io.halcyon.core.command.Command;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.InvariantViolation;
@@ -35,6 +36,7 @@ public final class BlockingTxnClient {
   private final Coordinator coordinator;
   private final Supplier<@Nullable MessageReservation> reservations;
   private LongSupplier lockTimeoutMillis = () -> 0;
+  private LongSupplier readCommand = () -> Command.LATEST;
   private long syncedTimeoutMillis;
   private long commands;
   // Whether the last command was a write.
@@ -97,6 +99,11 @@ public final class BlockingTxnClient {
 
   public void lockTimeout(LongSupplier millis) {
     lockTimeoutMillis = millis;
+  }
+
+  /// @param command called before each command; see {@link Coordinator#readAsOf}
+  public void readAsOf(LongSupplier command) {
+    readCommand = command;
   }
 
   public void resume() {
@@ -202,11 +209,12 @@ public final class BlockingTxnClient {
     }
     LockWaitMeter waits = new LockWaitMeter();
     TraceSpan span = CurrentSpan.get();
+    long asOf = readCommand.getAsLong();
     driver
         .strand()
         .execute(() -> {
           driver.requests().setParentSpan(span);
-          submit(command, reservation, waits, future);
+          submit(command, asOf, reservation, waits, future);
         });
     return OpenSession.awaitCancellable(
         () -> RunningStatement.during(phase(command), waits, () -> await(future)),
@@ -274,6 +282,7 @@ public final class BlockingTxnClient {
 
   private void submit(
       TxnCommand command,
+      long asOf,
       @Nullable MessageReservation reservation,
       LockWaitMeter waits,
       CompletableFuture<TxnResult> future) {
@@ -283,7 +292,7 @@ public final class BlockingTxnClient {
       return;
     }
     if (inProgress != null) {
-      deferredSubmit = () -> submit(command, reservation, waits, future);
+      deferredSubmit = () -> submit(command, asOf, reservation, waits, future);
       return;
     }
     inProgress = command;
@@ -296,6 +305,7 @@ public final class BlockingTxnClient {
     }
     driver.requests().setReservation(reservation);
     driver.lockWaits().setMeter(waits);
+    coordinator.readAsOf(asOf);
     driver.submit(
         command,
         new TransactionDriver.ResultCallback() {

@@ -306,6 +306,19 @@ public final class TransactionDriver {
     return files;
   }
 
+  /// Releases the memory of overwritten versions, and returns that of the writes in memory.
+  ///
+  /// @param reserved what has been reserved for the writes in memory
+  public long compactWrites(long reserved) {
+    if (finished || coordinator.hasEnded()) {
+      return reserved;
+    }
+    long held = coordinator.compactWrites(write -> writeBytes(write.key(), write.value()));
+    bufferedBytes.addAndGet(held - reserved);
+    shares.free(reserved - held);
+    return held;
+  }
+
   /// Moves the buffered writes to the [#files], and releases their memory.
   ///
   /// @throws io.halcyon.sql.error.SqlError if the disk fails or is full; the writes then stay

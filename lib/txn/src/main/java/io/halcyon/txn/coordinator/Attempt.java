@@ -233,7 +233,7 @@ final class Attempt {
         snapshot.endedAt() != 0
             ? !writes.contains(key)
             : snapshot.isShared() && !put.derived() && reads.lockedAt(key) == null;
-    writes.put(key, put.value(), bySnapshot ? readAt() : 0, put.keepsKey());
+    writes.put(key, put.value(), bySnapshot ? readAt() : 0, put.keepsKey(), put.command());
   }
 
   /// Requires the keys to be absent when they are written.

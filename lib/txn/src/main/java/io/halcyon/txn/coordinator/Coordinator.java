@@ -1,5 +1,6 @@
 package io.halcyon.txn.coordinator;
 
+import io.halcyon.core.command.Command;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.txn.lock.LockMode;
@@ -16,6 +17,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -267,6 +269,11 @@ public final class Coordinator {
     context.setLockTimeout(millis);
   }
 
+  /// Sets the command as of which later reads and locks see the transaction's writes.
+  public void readAsOf(long command) {
+    context.attempt().writes().readAsOf(command);
+  }
+
   /// Returns whether a commit request was sent and may still succeed. Such a commit cannot be
   /// interrupted.
   public boolean mayStillCommit() {
@@ -299,6 +306,12 @@ public final class Coordinator {
             .collect(Collectors.toUnmodifiableSet());
   }
 
+  /// Drops the overwritten versions that nothing needs, and returns the size of the writes that
+  /// remain in memory.
+  public long compactWrites(ToLongFunction<BufferedWrite> sizes) {
+    return context.attempt().writes().compact(sizes);
+  }
+
   /// Moves the buffered writes to temporary files, unless the commit has begun. Afterwards any call
   /// may block on the disk. If the store fails, its exception propagates and no write is lost.
   ///
@@ -310,16 +323,17 @@ public final class Coordinator {
         : context.attempt().writes().spill(store, config);
   }
 
-  /// Returns the transaction's writes in a range, in key order. They are valid until the next
-  /// input.
+  /// Returns the transaction's newest writes in a range, in key order. They are valid until the
+  /// next input.
   public Iterator<BufferedWrite> writesIn(Span range) {
     return hasWriteBuffer()
         ? context.attempt().writes().within(range, false)
         : Collections.emptyIterator();
   }
 
-  public boolean hasWritten(Key key) {
-    return hasWriteBuffer() && context.attempt().writes().contains(key);
+  /// Returns the last write of a key; null if there is none.
+  public @Nullable BufferedWrite lastWrite(Key key) {
+    return hasWriteBuffer() ? context.attempt().writes().last(key, Command.LATEST) : null;
   }
 
   /// The spill files are deleted when the transaction has finished.

@@ -1,5 +1,6 @@
 package io.halcyon.txn.coordinator;
 
+import io.halcyon.core.command.Command;
 import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.IndexJoin;
 import io.halcyon.txn.participant.Request.Check;
@@ -221,8 +222,12 @@ public sealed interface TxnCommand {
   /// @param derived whether the write follows from another write, whose conflict check covers both.
   ///   Under `READ_COMMITTED` it then does not conflict with writes since the statement's snapshot
   /// @param keepsKey as in {@link io.halcyon.txn.record.Write}
-  record Put(Key key, @Nullable Value value, boolean derived, boolean keepsKey)
+  record Put(Key key, @Nullable Value value, boolean derived, boolean keepsKey, Command command)
       implements TxnCommand {
+    public Put(Key key, @Nullable Value value, boolean derived, boolean keepsKey) {
+      this(key, value, derived, keepsKey, Command.NONE);
+    }
+
     public Put(Key key, @Nullable Value value, boolean derived) {
       this(key, value, derived, false);
     }

@@ -1,6 +1,8 @@
 package io.halcyon.txn.coordinator;
 
-import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.command.Command;
+import io.halcyon.core.command.VersionLog;
+import io.halcyon.core.command.Versioned;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
@@ -18,49 +20,61 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Buffers a transaction's writes until it commits, with savepoints. The latest writes are in
-/// memory; earlier ones may have been [spilled][#spill].
+/// memory; earlier ones may have been [spilled][#spill]. Reads see the writes [as of a
+/// command][#readAsOf].
 ///
 /// Savepoints follow PostgreSQL. Rolling back to a savepoint keeps it and releases the later ones.
 /// A reused name hides the older savepoint.
 final class WriteBuffer {
-  /// @param generation the generation of the writes after the savepoint
-  private record Savepoint(String name, long generation, int count, long bytes) {}
-
-  private record Undo(Key key, long generation) {}
+  /// @param command the first command after the savepoint
+  private record Savepoint(String name, long command, int count, long bytes) {}
 
   private final NavigableMap<Key, BufferedWrite> writes = new TreeMap<>();
-  // The undo log of the writes in memory.
-  private final List<Undo> undo = new ArrayList<>();
+  // Its keys are those of the writes in memory.
+  private final VersionLog<Key> versions = new VersionLog<>();
   private final List<Savepoint> savepoints = new ArrayList<>();
   private @Nullable SpilledWrites spilled;
-  private long generation;
+  private long readCommand = Command.LATEST;
   private int count;
   private long bytes;
   private @Nullable Key first;
 
   /// See [BufferedWrite] for the parameters.
-  void put(Key key, @Nullable Value value, long snapshot, boolean keepsKey) {
+  void put(Key key, @Nullable Value value, long snapshot, boolean keepsKey, Command command) {
     if (first == null) {
       first = key;
     }
-    BufferedWrite write = new BufferedWrite(key, value, snapshot, keepsKey, generation, null);
-    BufferedWrite before = writes.put(key, write);
+    var write = new BufferedWrite(key, value, snapshot, keepsKey, versions.numberOf(command), null);
     bytes += write.bytes();
-    if (before == null) {
-      count++;
-    } else {
-      bytes -= before.bytes();
-      BufferedWrite restorable =
-          savepoints.isEmpty() ? null : before.before(savepoints.getLast().generation);
-      writes.put(key, write.after(before).withOlder(restorable));
-    }
-    if (!savepoints.isEmpty()) {
-      undo.add(new Undo(key, generation));
-    }
+    writes.compute(
+        key,
+        (_, before) -> {
+          if (before == null) {
+            count++;
+            return versions.add(key, write);
+          }
+          bytes -= before.bytes();
+          return versions.add(key, write.after(before));
+        });
+  }
+
+  /// Sets the command as of which [#get], [#deletedIn] and [#overlay] see the writes. It must be
+  /// among the readers of every write since it began.
+  void readAsOf(long command) {
+    readCommand = command;
+  }
+
+  /// Drops the obsolete versions in memory, and returns the size of the others.
+  long compact(ToLongFunction<BufferedWrite> sizes) {
+    writes.replaceAll((_, write) -> versions.pruned(write));
+    return writes.values().stream()
+        .flatMap(write -> write.history().stream())
+        .mapToLong(sizes)
+        .sum();
   }
 
   /// Moves the writes in memory to a file. If the store fails, they remain in memory.
@@ -69,10 +83,10 @@ final class WriteBuffer {
   long spill(SpillStore store, SpillConfig config) {
     SpilledWrites target = spilled == null ? new SpilledWrites(store, config) : spilled;
     if (!writes.isEmpty()) {
-      target.add(writes.values(), new TreeSet<>(Lists.map(savepoints, Savepoint::generation)));
+      target.add(writes.values(), versions);
       spilled = target;
       writes.clear();
-      undo.clear();
+      versions.forgetKeys();
     }
     return target.memoryBytes();
   }
@@ -88,8 +102,7 @@ final class WriteBuffer {
   }
 
   void savepoint(String name) {
-    generation++;
-    savepoints.add(new Savepoint(name, generation, count, bytes));
+    savepoints.add(new Savepoint(name, versions.savepoint(), count, bytes));
   }
 
   /// @return false if there is no such savepoint
@@ -99,11 +112,11 @@ final class WriteBuffer {
       return false;
     }
     Savepoint mark = savepoints.get(at);
-    while (!undo.isEmpty() && undo.getLast().generation >= mark.generation) {
-      writes.computeIfPresent(undo.removeLast().key, (_, write) -> write.before(mark.generation));
-    }
+    versions.rollbackTo(
+        mark.command,
+        key -> writes.computeIfPresent(key, (_, write) -> Versioned.asOf(write, mark.command)));
     if (spilled != null) {
-      spilled.rollbackTo(mark.generation);
+      spilled.rollbackTo(mark.command);
       spilled = spilled.isEmpty() ? null : spilled;
     }
     count = mark.count;
@@ -118,10 +131,8 @@ final class WriteBuffer {
     if (at < 0) {
       return false;
     }
+    versions.release(savepoints.get(at).command);
     savepoints.subList(at, savepoints.size()).clear();
-    if (savepoints.isEmpty()) {
-      undo.clear();
-    }
     return true;
   }
 
@@ -135,8 +146,15 @@ final class WriteBuffer {
     return -1;
   }
 
+  /// Returns whether any command has written a key.
   boolean contains(Key key) {
-    return get(key) != null;
+    return last(key, Command.LATEST) != null;
+  }
+
+  /// Returns the last write of a key before a command; null if there is none.
+  @Nullable BufferedWrite last(Key key, long command) {
+    BufferedWrite write = Versioned.asOf(writes.get(key), command);
+    return write == null && spilled != null ? spilled.last(key, command) : write;
   }
 
   /// Returns the number of written keys. A key that is written again after it was spilled counts
@@ -171,10 +189,7 @@ final class WriteBuffer {
   /// Returns the buffered write of a key; null if there is none. A version without a value is a
   /// deletion.
   @Nullable Version get(Key key) {
-    BufferedWrite write = writes.get(key);
-    if (write == null && spilled != null) {
-      write = spilled.last(key);
-    }
+    BufferedWrite write = last(key, readCommand);
     return write == null ? null : new Version(0, write.value());
   }
 
@@ -184,7 +199,8 @@ final class WriteBuffer {
     int deleted = 0;
     Iterator<BufferedWrite> all = within(span, reverse);
     for (long seen = 0; seen < most && all.hasNext(); seen++) {
-      deleted += all.next().value() == null ? 1 : 0;
+      BufferedWrite write = Versioned.asOf(all.next(), readCommand);
+      deleted += write != null && write.value() == null ? 1 : 0;
     }
     return deleted;
   }
@@ -201,7 +217,7 @@ final class WriteBuffer {
     return all.hasNext();
   }
 
-  /// Returns the writes in a range, in scan order.
+  /// Returns the newest writes in a range, in scan order.
   Iterator<BufferedWrite> within(Span span, boolean reverse) {
     if (count == 0 || span.start().equals(span.end())) {
       return Collections.emptyIterator();
@@ -238,13 +254,14 @@ final class WriteBuffer {
       if (ownBytes > bytesMax) {
         return new Overlaid(merged, true);
       }
-      BufferedWrite own = all.next();
-      for (; next < rows.size() && order.compare(rows.get(next).key(), own.key()) <= 0; next++) {
-        if (!rows.get(next).key().equals(own.key())) {
+      BufferedWrite newest = all.next();
+      BufferedWrite own = Versioned.asOf(newest, readCommand);
+      for (; next < rows.size() && order.compare(rows.get(next).key(), newest.key()) <= 0; next++) {
+        if (own == null || !rows.get(next).key().equals(own.key())) {
           merged.add(rows.get(next));
         }
       }
-      if (own.value() != null) {
+      if (own != null && own.value() != null) {
         merged.add(new Row(own.key(), new Version(at, own.value())));
         ownBytes += own.bytes();
       }

@@ -6,18 +6,17 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.zip.CRC32C;
 
 /// Encodes the blocks of a run. No file outlives its process, so the format has no version.
 ///
 /// A block is `CRC32C (4 B) | keys`, a key `length (4 B) | bytes | writes, oldest first`, and a
-/// write `flags (1 B) | snapshot (8 B) | generation (8 B) | expiry (8 B) | length (4 B) | value`.
-/// The flags say which fields are present.
+/// write `flags (1 B) | snapshot (8 B) | command (8 B) | expiry (8 B) | length (4 B) | value`. The
+/// flags say which fields are present.
 final class BlockCodec {
   private static final int KEEPS_KEY = 1;
   private static final int SNAPSHOT = 2;
-  private static final int GENERATION = 4;
+  private static final int COMMAND = 4;
   private static final int EXPIRY = 8;
   private static final int VALUE = 16;
   private static final int NEWEST = 32;
@@ -25,16 +24,13 @@ final class BlockCodec {
 
   private ByteBuffer block = ByteBuffer.allocate(256).position(Integer.BYTES);
 
-  /// Adds a write, with the older writes that a rollback to a savepoint can restore.
-  void add(BufferedWrite write, NavigableSet<Long> savepoints) {
+  /// Adds a write, with its older versions.
+  void add(BufferedWrite write) {
     reserve(write);
     block.putInt(write.key().bytes().length).put(write.key().bytes());
     List<BufferedWrite> history = write.history();
     for (int i = history.size() - 1; i > 0; i--) {
-      Long savepoint = savepoints.higher(history.get(i).generation());
-      if (savepoint != null && savepoint <= history.get(i - 1).generation()) {
-        put(history.get(i), false);
-      }
+      put(history.get(i), false);
     }
     put(write, true);
   }
@@ -46,7 +42,7 @@ final class BlockCodec {
     block.put((byte) 0);
     int flags = (newest ? NEWEST : 0) | (write.keepsKey() ? KEEPS_KEY : 0);
     flags |= putUnlessZero(write.snapshot(), SNAPSHOT);
-    flags |= putUnlessZero(write.generation(), GENERATION);
+    flags |= putUnlessZero(write.command(), COMMAND);
     if (value != null) {
       flags |= VALUE | putUnlessZero(value.expiresAtMillis(), EXPIRY);
       block.putInt(value.bytes().length).put(value.bytes());
@@ -95,11 +91,10 @@ final class BlockCodec {
       do {
         flags = in.get();
         long snapshot = (flags & SNAPSHOT) == 0 ? 0 : in.getLong();
-        long generation = (flags & GENERATION) == 0 ? 0 : in.getLong();
+        long command = (flags & COMMAND) == 0 ? 0 : in.getLong();
         long expiry = (flags & EXPIRY) == 0 ? 0 : in.getLong();
         Value value = (flags & VALUE) == 0 ? null : new Value(array(in), expiry);
-        write =
-            new BufferedWrite(key, value, snapshot, (flags & KEEPS_KEY) != 0, generation, write);
+        write = new BufferedWrite(key, value, snapshot, (flags & KEEPS_KEY) != 0, command, write);
       } while ((flags & NEWEST) == 0);
       writes.add(write);
     }

@@ -1,12 +1,13 @@
 package io.halcyon.txn.spill;
 
+import io.halcyon.core.command.VersionLog;
+import io.halcyon.core.command.Versioned;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.function.Function;
@@ -33,7 +34,7 @@ final class SortedRun implements AutoCloseable {
   private long fileBytes;
   private long indexBytes;
   private int blockBytesMax;
-  private long oldestGeneration = Long.MAX_VALUE;
+  private long oldestCommand = Long.MAX_VALUE;
   private long rolledBackFrom = Long.MAX_VALUE;
   private int cachedBlock = -1;
   private List<BufferedWrite> cached = List.of();
@@ -45,16 +46,16 @@ final class SortedRun implements AutoCloseable {
   /// Writes a run; leaves no file if it fails.
   ///
   /// @param writes at least one, in key order
-  /// @param savepoints the generations that the transaction can roll back to
+  /// @param versions decides which older versions are written
   static SortedRun write(
       SpillStore store,
       int blockBytes,
       Iterator<BufferedWrite> writes,
       int keysMax,
-      NavigableSet<Long> savepoints) {
+      VersionLog<?> versions) {
     SortedRun run = new SortedRun(store.create());
     try {
-      run.append(blockBytes, writes, keysMax, savepoints);
+      run.append(blockBytes, writes, keysMax, versions);
       return run;
     } catch (RuntimeException e) {
       run.close();
@@ -64,30 +65,29 @@ final class SortedRun implements AutoCloseable {
 
   /// Returns whether writes from this key on can be appended. After a savepoint they go to another
   /// run, whose file a rollback can delete.
-  boolean canAppend(Key first, NavigableSet<Long> savepoints) {
+  boolean canAppend(Key first, VersionLog<?> versions) {
     return rolledBackFrom == Long.MAX_VALUE
-        && savepoints.higher(oldestGeneration) == null
+        && versions.latestSavepoint() <= oldestCommand
         && parts.getLast().last.compareTo(first) < 0;
   }
 
   /// Appends writes; adds none if it fails. See {@link #write} and {@link #canAppend}.
-  void append(
-      int blockBytes, Iterator<BufferedWrite> writes, int keysMax, NavigableSet<Long> savepoints) {
+  void append(int blockBytes, Iterator<BufferedWrite> writes, int keysMax, VersionLog<?> versions) {
     BlockCodec codec = new BlockCodec();
     KeyFilter filter = new KeyFilter(keysMax);
     List<Block> added = new ArrayList<>();
     int count = 0;
-    long oldest = oldestGeneration;
+    long oldest = oldestCommand;
     Key first = null;
     Key last = null;
     while (writes.hasNext()) {
-      BufferedWrite write = writes.next();
+      BufferedWrite write = versions.pruned(writes.next());
       last = write.key();
       first = first == null ? last : first;
-      codec.add(write, savepoints);
+      codec.add(write);
       filter.add(last);
       count++;
-      oldest = Math.min(oldest, write.history().getLast().generation());
+      oldest = Math.min(oldest, write.history().getLast().command());
       if (codec.bytes() >= blockBytes * (1L + first.bytes().length / LONG_KEY_BYTES)
           || !writes.hasNext()) {
         byte[] bytes = codec.finish();
@@ -100,7 +100,7 @@ final class SortedRun implements AutoCloseable {
     parts.add(new Part(Objects.requireNonNull(last), filter));
     blocks.addAll(added);
     keys += count;
-    oldestGeneration = oldest;
+    oldestCommand = oldest;
     indexBytes += filter.bytes();
     for (Block block : added) {
       indexBytes += INDEX_ENTRY_BYTES + block.first.bytes().length;
@@ -121,10 +121,10 @@ final class SortedRun implements AutoCloseable {
     return indexBytes + blockBytesMax;
   }
 
-  /// Hides the writes of a generation and all later ones, and returns whether any writes remain.
+  /// Hides the writes of a command and all later ones, and returns whether any writes remain.
   boolean rollbackTo(long savepoint) {
     rolledBackFrom = Math.min(rolledBackFrom, savepoint);
-    return oldestGeneration < rolledBackFrom;
+    return oldestCommand < rolledBackFrom;
   }
 
   @Nullable BufferedWrite get(Key key) {
@@ -187,7 +187,7 @@ final class SortedRun implements AutoCloseable {
     public boolean hasNext() {
       while (next == null) {
         if (inBlock.hasNext()) {
-          next = inBlock.next().before(rolledBackFrom);
+          next = Versioned.asOf(inBlock.next(), rolledBackFrom);
         } else if (from < to) {
           List<BufferedWrite> all = read(reverse ? --to : from++);
           List<BufferedWrite> wanted =

@@ -1,20 +1,21 @@
 package io.halcyon.txn.spill;
 
+import io.halcyon.core.command.VersionLog;
+import io.halcyon.core.command.Versioned;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
-import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
 /// The writes that a transaction has moved to disk: a log-structured merge tree of two tiers.
 ///
 /// Merged runs are not merged again, which bounds the work of one call. Writes that follow the last
 /// run in key order are appended to it, so rows in key order are written once. A rollback to a
-/// savepoint reads and writes nothing: it deletes whole runs, and hides the later generations in
-/// the others.
+/// savepoint reads and writes nothing: it deletes whole runs, and hides the later commands in the
+/// others.
 ///
 /// Owned by the coordinator's thread.
 public final class SpilledWrites {
@@ -38,21 +39,21 @@ public final class SpilledWrites {
   /// Adds writes that are newer than all others. If the store fails, none is added.
   ///
   /// @param writes at least one, in key order
-  /// @param savepoints the generations that the transaction can roll back to
-  public void add(Collection<BufferedWrite> writes, NavigableSet<Long> savepoints) {
+  /// @param versions decides which older versions are kept
+  public void add(Collection<BufferedWrite> writes, VersionLog<?> versions) {
     int parts = 1 + runs.subList(merged, runs.size()).stream().mapToInt(SortedRun::parts).sum();
     boolean merges = parts >= config.mergedRuns();
     if (!runs.isEmpty()
         && runs.size() - merged <= 1
-        && runs.getLast().canAppend(writes.iterator().next().key(), savepoints)) {
-      runs.getLast().append(config.blockBytes(), writes.iterator(), writes.size(), savepoints);
+        && runs.getLast().canAppend(writes.iterator().next().key(), versions)) {
+      runs.getLast().append(config.blockBytes(), writes.iterator(), writes.size(), versions);
       merged = merges ? runs.size() : merged;
       return;
     }
     List<SortedRun> replaced = runs.subList(merges ? merged : runs.size(), runs.size());
     int keys = writes.size() + replaced.stream().mapToInt(SortedRun::keys).sum();
     Iterator<BufferedWrite> all = merge(replaced, writes.iterator(), ALL_KEYS, false);
-    SortedRun run = SortedRun.write(store, config.blockBytes(), all, keys, savepoints);
+    SortedRun run = SortedRun.write(store, config.blockBytes(), all, keys, versions);
     List<SortedRun> obsolete = List.copyOf(replaced);
     replaced.clear();
     runs.add(run);
@@ -60,9 +61,9 @@ public final class SpilledWrites {
     obsolete.forEach(SortedRun::close);
   }
 
-  /// Undoes the writes of a generation and all later ones.
+  /// Undoes the writes of a command and all later ones.
   public void rollbackTo(long savepoint) {
-    // Generations grow from run to run, so runs before one that keeps a write lose none.
+    // Commands grow from run to run, so runs before one that keeps a write lose none.
     while (!runs.isEmpty() && !runs.getLast().rollbackTo(savepoint)) {
       runs.removeLast().close();
     }
@@ -73,10 +74,11 @@ public final class SpilledWrites {
     return runs.isEmpty();
   }
 
-  /// Returns the last write of a key, regardless of earlier ones; null if there is none.
-  public @Nullable BufferedWrite last(Key key) {
+  /// Returns the last write of a key before a command, regardless of earlier ones; null if there is
+  /// none.
+  public @Nullable BufferedWrite last(Key key, long command) {
     for (int i = runs.size() - 1; i >= 0; i--) {
-      BufferedWrite write = runs.get(i).get(key);
+      BufferedWrite write = Versioned.asOf(runs.get(i).get(key), command);
       if (write != null) {
         return write;
       }

@@ -2,6 +2,8 @@ package io.halcyon.txn.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.command.Command;
+import io.halcyon.core.command.CommandSet;
 import io.halcyon.core.testing.SeededTest;
 import io.halcyon.txn.fake.MemorySpillStore;
 import io.halcyon.txn.record.Key;
@@ -9,6 +11,7 @@ import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Version;
+import io.halcyon.txn.spill.BufferedWrite;
 import io.halcyon.txn.spill.SpillConfig;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -41,15 +44,32 @@ class SpilledBufferPropertyTest {
     NavigableMap<Key, Expected> model = new TreeMap<>();
     List<Map<Key, Expected>> savepoints = new ArrayList<>(List.of(Map.of()));
     writes.savepoint("s0");
+    // What each open reader saw when it began, by its command.
+    NavigableMap<Long, NavigableMap<Key, Expected>> seen = new TreeMap<>();
+    List<Long> saved = new ArrayList<>(List.of(0L));
+    CommandSet readers = CommandSet.EMPTY;
     for (int step = 0; step < 100; step++) {
+      long command = 1_000L * (step + 1);
+      if (random.nextInt(6) == 0) {
+        readers = readers.with(command);
+        seen.put(command, new TreeMap<>(model));
+      }
+      Long ended = seen.floorKey(random.nextLong(command));
+      if (ended != null && random.nextInt(6) == 0) {
+        readers = readers.without(ended);
+        seen.remove(ended);
+      }
       int at = random.nextInt(savepoints.size());
       int action = random.nextInt(14);
       if (action < 2) {
         writes.savepoint("s" + savepoints.size());
         savepoints.add(Map.copyOf(model));
+        saved.add(savepoints.size() - 1, command);
       } else if (action == 2 && at > 0) {
         assertThat(writes.rollbackTo("s" + at)).isTrue();
         model = new TreeMap<>(savepoints.get(at));
+        readers = readers.upTo(saved.get(at));
+        seen.tailMap(saved.get(at), false).clear();
         savepoints.subList(at + 1, savepoints.size()).clear();
       } else if (action == 3 && at > 0) {
         assertThat(writes.release("s" + at)).isTrue();
@@ -70,9 +90,13 @@ class SpilledBufferPropertyTest {
                 value,
                 random.nextBoolean() ? 0 : step,
                 random.nextInt(4) > 0);
-        writes.put(write.key, value, write.snapshot, write.keepsKey);
+        writes.put(write.key, value, write.snapshot, write.keepsKey, new Command(command, readers));
         model.merge(write.key, write, Expected::then);
       }
+      if (random.nextInt(10) == 0) {
+        var _ = writes.compact(BufferedWrite::bytes);
+      }
+      seen.forEach((reader, rows) -> readsMatch(writes, reader, rows, random));
       matches(writes, model, random);
     }
     assertThat(writes.rollbackTo("s0")).isTrue();
@@ -88,12 +112,18 @@ class SpilledBufferPropertyTest {
         .forEachRemaining(each ->
             all.add(new Expected(each.key(), each.value(), each.snapshot(), each.keepsKey())));
     assertThat(all).isEqualTo(List.copyOf(model.values()));
+    readsMatch(writes, Command.LATEST, model, random);
+  }
+
+  private static void readsMatch(
+      WriteBuffer writes, long command, NavigableMap<Key, Expected> model, RandomGenerator random) {
+    writes.readAsOf(command);
     int from = random.nextInt(KEYS);
     Expected one = model.get(key(from));
     assertThat(writes.get(key(from))).isEqualTo(one == null ? null : new Version(0, one.value));
     Span span = new Span(key(from), key(random.nextInt(from, KEYS + 1)));
     List<Row> rows =
-        all.stream()
+        model.values().stream()
             .filter(each -> each.value != null && span.contains(each.key))
             .map(each -> new Row(each.key, new Version(1, each.value)))
             .toList();
@@ -103,11 +133,29 @@ class SpilledBufferPropertyTest {
   }
 
   @Test
+  void aKeyThatEachStatementWritesKeepsOnlyTheVersionsThatAreNeeded() {
+    CommandSet cursor = CommandSet.EMPTY.with(10);
+    buffer.put(key(0), Value.EMPTY, 0, false, new Command(5, CommandSet.EMPTY));
+    buffer.savepoint("outer");
+    for (long command = 100; command < 100_000; command += 10) {
+      buffer.savepoint("block");
+      buffer.put(key(0), null, 0, false, new Command(command, cursor.with(command)));
+      assertThat(buffer.release("block")).isTrue();
+    }
+
+    assertThat(buffer.all().next().history())
+        .extracting(BufferedWrite::command)
+        .containsExactly(99_990L, 99_980L, 5L);
+    assertThat(buffer.rollbackTo("outer")).isTrue();
+    assertThat(buffer.get(key(0))).isEqualTo(new Version(0, Value.EMPTY));
+  }
+
+  @Test
   void spilledKeysTakeLittleMemoryAndAbsentOnesSeldomCostARead() {
     long memory = 0;
     for (int run = 0; run < 16; run++) {
       for (int i = 0; i < 2_000; i++) {
-        buffer.put(key(32 * i + 2 * run), Value.EMPTY, 0, false);
+        buffer.put(key(32 * i + 2 * run), Value.EMPTY, 0, false, Command.NONE);
       }
       memory = buffer.spill(store, SpillConfig.DEFAULT);
     }
@@ -126,7 +174,7 @@ class SpilledBufferPropertyTest {
   void ascendingWritesAreSpilledOnceIntoOneFile() {
     buffer.savepoint("statement");
     for (int i = 0; i < 20_000; i++) {
-      buffer.put(key(2 * i), Value.EMPTY, 0, false);
+      buffer.put(key(2 * i), Value.EMPTY, 0, false, Command.NONE);
       if (i % 1_000 == 999) {
         var _ = buffer.spill(store, SpillConfig.DEFAULT);
       }

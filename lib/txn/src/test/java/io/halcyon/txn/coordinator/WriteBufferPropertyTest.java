@@ -2,6 +2,7 @@ package io.halcyon.txn.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.command.Command;
 import io.halcyon.core.testing.SeededTest;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Value;
@@ -48,7 +49,7 @@ class WriteBufferPropertyTest {
         default -> {
           Key key = Key.of("k" + random.nextInt(5));
           Value value = random.nextInt(4) == 0 ? null : new Value(new byte[random.nextInt(9)], 0);
-          buffer.put(key, value, 0, false);
+          buffer.put(key, value, 0, false, Command.NONE);
           writes.put(key, Optional.ofNullable(value));
         }
       }

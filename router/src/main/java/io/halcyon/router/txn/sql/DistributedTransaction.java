@@ -17,6 +17,7 @@ import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.monitor.FanOut;
+import io.halcyon.sql.storage.Commands;
 import io.halcyon.sql.storage.DiskMap;
 import io.halcyon.sql.storage.LockHints.KeyLock;
 import io.halcyon.sql.storage.ReadObserver;
@@ -38,8 +39,10 @@ import io.halcyon.txn.participant.Request.Check;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.Value;
+import io.halcyon.txn.spill.BufferedWrite;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
@@ -66,6 +69,7 @@ final class DistributedTransaction implements StorageTransaction {
   private final CoordinatedLocks locks;
   private final FragmentScans shardScans;
   private final SpillingWrites writeBuffer;
+  private final Commands commands = new Commands();
   // Null unless the client has chosen the request id, and once the transaction has ended.
   private @Nullable IdempotentRequest request;
   // Whether {@link #restart} has given the coordinator to another transaction.
@@ -129,6 +133,7 @@ final class DistributedTransaction implements StorageTransaction {
     this.locks = new CoordinatedLocks(txnClient, coordinator, reads, reservations);
     this.shardScans = new FragmentScans(driver, bulk, reads, this, reservations);
     this.writeBuffer = new SpillingWrites(driver, txnClient, spillBytes);
+    txnClient.readAsOf(commands::reading);
   }
 
   /// Sets the snapshot that the coordinator was started with. Called before the first read.
@@ -219,13 +224,29 @@ final class DistributedTransaction implements StorageTransaction {
       return WritePage.EMPTY;
     }
     Span span = new Span(new Key(range.start()), new Key(range.toBefore()));
+    long asOf = commands.reading();
     return txnClient.callOnStrand(
-        () -> SqlReads.writes(coordinator.writesIn(span), countMax, bytesMax));
+        () -> SqlReads.writes(coordinator.writesIn(span), asOf, countMax, bytesMax));
   }
 
   @Override
-  public boolean hasWritten(byte[] key) {
-    return writeCount() > 0 && txnClient.callOnStrand(() -> coordinator.hasWritten(new Key(key)));
+  public long[] commandsOf(List<byte[]> keys) {
+    if (writeCount() == 0) {
+      long[] none = new long[keys.size()];
+      Arrays.fill(none, UNWRITTEN);
+      return none;
+    }
+    return txnClient.callOnStrand(() -> keys.stream().mapToLong(this::commandOf).toArray());
+  }
+
+  private long commandOf(byte[] key) {
+    BufferedWrite write = coordinator.lastWrite(new Key(key));
+    return write == null ? UNWRITTEN : write.command();
+  }
+
+  @Override
+  public Commands commands() {
+    return commands;
   }
 
   @Override
@@ -327,7 +348,7 @@ final class DistributedTransaction implements StorageTransaction {
 
   @Override
   public void putKeepingKeys(byte[] key, byte[] value) {
-    write(new TxnCommand.Put(new Key(key), new Value(value, 0), false, true));
+    write(new TxnCommand.Put(new Key(key), new Value(value, 0), false, true, commands.writing()));
   }
 
   @Override
@@ -346,7 +367,7 @@ final class DistributedTransaction implements StorageTransaction {
   }
 
   private void write(byte[] key, @Nullable Value value, boolean derived) {
-    write(new TxnCommand.Put(new Key(key), value, derived));
+    write(new TxnCommand.Put(new Key(key), value, derived, false, commands.writing()));
   }
 
   private void write(TxnCommand.Put put) {
@@ -379,6 +400,7 @@ final class DistributedTransaction implements StorageTransaction {
   @Override
   public void savepoint(String name) {
     txnClient.run(new TxnCommand.Savepoint(name));
+    commands.next();
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.halcyon.router.txn.sql;
 
+import io.halcyon.core.command.Command;
+import io.halcyon.core.command.VersionLog;
 import io.halcyon.sql.storage.DiskMap;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
@@ -9,7 +11,6 @@ import io.halcyon.txn.spill.SpillConfig;
 import io.halcyon.txn.spill.SpillStore;
 import io.halcyon.txn.spill.SpilledWrites;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -26,12 +27,12 @@ final class RunDiskMap implements DiskMap {
 
   @Override
   public void putAll(SortedMap<byte[], byte[]> entries) {
-    runs.add(writes(entries), Collections.emptyNavigableSet());
+    runs.add(writes(entries), new VersionLog<Key>());
   }
 
   @Override
   public byte @Nullable [] get(byte[] key) {
-    BufferedWrite write = runs.last(new Key(key));
+    BufferedWrite write = runs.last(new Key(key), Command.LATEST);
     return write == null ? null : value(write);
   }
 

@@ -73,7 +73,7 @@ final class SpillingWrites {
 
   private void reserve(long bytes) {
     if (unspilledBytes > spillBytes) {
-      spill();
+      freeMemory();
     }
     Failure full = driver.reserve(bytes);
     long worthSpilling =
@@ -81,13 +81,22 @@ final class SpillingWrites {
             ? LIMITED_SPILL_BYTES
             : spillBytes / EARLY_SPILL_DIVISOR;
     if (full != null && spillBytes != Long.MAX_VALUE && unspilledBytes > worthSpilling) {
-      spill();
+      freeMemory();
       full = driver.reserve(bytes);
     }
     if (full != null) {
       throw new HalcyonException(full);
     }
     unspilledBytes += bytes;
+  }
+
+  /// Spills, unless most of the writes have been overwritten.
+  private void freeMemory() {
+    long reserved = unspilledBytes;
+    unspilledBytes = txnClient.callOnStrand(() -> driver.compactWrites(reserved));
+    if (unspilledBytes > reserved / 2) {
+      spill();
+    }
   }
 
   private void spill() {

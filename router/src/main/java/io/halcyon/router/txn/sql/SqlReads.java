@@ -1,5 +1,6 @@
 package io.halcyon.router.txn.sql;
 
+import io.halcyon.core.command.Versioned;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.router.txn.TransactionDriver;
 import io.halcyon.sql.encoding.KeyRange;
@@ -86,12 +87,18 @@ final class SqlReads {
         join(request.rows()));
   }
 
-  static WritePage writes(Iterator<BufferedWrite> buffered, int countMax, long bytesMax) {
+  /// Returns a page of the writes that a read as of a command sees.
+  static WritePage writes(
+      Iterator<BufferedWrite> newest, long command, int countMax, long bytesMax) {
     return WritePage.of(
-        buffered,
-        write ->
-            new WritePage.Write(
-                write.key().bytes(), write.value() == null ? null : write.value().bytes()),
+        newest,
+        each -> {
+          BufferedWrite write = Versioned.asOf(each, command);
+          return write == null
+              ? null
+              : new WritePage.Write(
+                  write.key().bytes(), write.value() == null ? null : write.value().bytes());
+        },
         countMax,
         bytesMax);
   }

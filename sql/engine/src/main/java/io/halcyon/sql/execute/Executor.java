@@ -5,6 +5,7 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.ExecutorState;
 import io.halcyon.sql.execute.operator.BatchSources;
@@ -12,6 +13,7 @@ import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.plan.explain.ExecutionProfile;
 import io.halcyon.sql.plan.explain.OperatorProfile;
+import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.optimizer.Optimizer;
 import io.halcyon.sql.plan.optimizer.PlanCache;
 import io.halcyon.sql.plan.physical.PhysicalOperator;
@@ -42,7 +44,9 @@ public final class Executor implements EvaluationContext.Subqueries {
   // The results of a search with `SKIP LOCKED` are not validated, so no other reader may use them.
   private @Nullable Subplans searchSubplans;
   private @Nullable BoundQuery statement;
+  private CallOrder callOrder = CallOrder.ANY;
   private boolean rowByRow;
+  private long demand = Long.MAX_VALUE;
   private int opening;
   private CteDmlExecutor cteDmlExecutor =
       changed -> {
@@ -76,6 +80,31 @@ public final class Executor implements EvaluationContext.Subqueries {
     cteDmlExecutor = dmlExecutor;
   }
 
+  /// Sets the order of the statement's calls, before any query is opened.
+  public void setCallOrder(CallOrder order) {
+    callOrder = order;
+    rowByRow = order.rowByRow();
+  }
+
+  public CallOrder callOrder() {
+    return callOrder;
+  }
+
+  /// Sets how many result rows the client currently requests. A cursor locks no more than that, and
+  /// calls no volatile function that uses tables for later rows.
+  public void demand(long rows) {
+    demand = rows;
+    locks.demand(rows);
+  }
+
+  /// Limits the batches from which an operator evaluates expressions, if the moment of their calls
+  /// matters.
+  BatchSource inCallOrder(BatchSource input, List<? extends @Nullable BoundExpression> evaluated) {
+    return callOrder.mattersTo(evaluated)
+        ? BatchSources.sliced(input, () -> rowByRow ? 1 : Math.clamp(demand, 1, Batch.ROWS))
+        : input;
+  }
+
   /// Returns an executor of queries that read no tables.
   public static Executor withoutTables() {
     return new Executor(Tables.NONE, MemoryBudget.alone(1L << 30));
@@ -93,7 +122,14 @@ public final class Executor implements EvaluationContext.Subqueries {
 
   /// Runs a query and returns all its batches. Their memory stays reserved.
   public List<Batch> all(BoundQuery query, EvaluationContext context) {
-    return BatchSources.readAll(open(query, context), budget);
+    return BatchSources.readAll(openCoalesced(query, context), budget);
+  }
+
+  /// Opens a query for a reader of all its rows, which arrive in batches even if they are evaluated
+  /// one at a time.
+  public BatchSource openCoalesced(BoundQuery query, EvaluationContext context) {
+    BatchSource rows = open(query, context);
+    return rowByRow ? BatchSources.coalesced(rows, query.columns()) : rows;
   }
 
   /// Returns all rows of a query as one batch.
@@ -103,6 +139,23 @@ public final class Executor implements EvaluationContext.Subqueries {
 
   /// Opens a query.
   public BatchSource open(BoundQuery query, EvaluationContext context) {
+    return callOrder.changesSettings()
+        ? openLazily(query, context)
+        : open(plan(query, context), context);
+  }
+
+  /// Plans a query, and opens it when its first row is requested.
+  public BatchSource openLazily(BoundQuery query, EvaluationContext context) {
+    PhysicalPlan plan = plan(query, context);
+    return BatchSources.lazily(() -> {
+      if (callOrder.changesSettings()) {
+        runSettingSubqueries(plan, context);
+      }
+      return open(plan, context);
+    });
+  }
+
+  private PhysicalPlan plan(BoundQuery query, EvaluationContext context) {
     // The first query is the statement's own, and contains the later ones.
     if (statement == null) {
       statement = query;
@@ -110,7 +163,20 @@ public final class Executor implements EvaluationContext.Subqueries {
     }
     PhysicalPlan plan = optimizer.statement(query, context);
     locks.onPlanned(query, plan);
-    return open(plan, context);
+    return plan;
+  }
+
+  /// Runs first the uncorrelated subqueries that change settings in predicates without columns. As
+  /// in PostgreSQL, the other predicates then see their settings.
+  private void runSettingSubqueries(PhysicalPlan plan, EvaluationContext context) {
+    for (BoundExpression predicate : CallOrder.predicates(plan)) {
+      if (Conjuncts.movable(predicate)
+          && Conjuncts.columns(predicate).isEmpty()
+          && callOrder.changesSettings(List.of(predicate))) {
+        var _ = CompiledExpression.value(predicate, context);
+      }
+    }
+    plan.operator().inputs().forEach(input -> runSettingSubqueries(input, context));
   }
 
   /// Opens a query that makes a row's volatile calls only when that row is requested.
@@ -122,12 +188,8 @@ public final class Executor implements EvaluationContext.Subqueries {
   /// Opens a query that makes its volatile calls one row at a time, and coalesces its rows into
   /// batches.
   public BatchSource openInRowOrder(BoundQuery query, EvaluationContext context) {
-    return BatchSources.coalesced(openRowByRow(query, context), query.columns());
-  }
-
-  /// Returns whether the statement's query calls a user-defined function that may modify tables.
-  boolean callsVolatileFunctions() {
-    return statement != null && plans.volatileCalls(statement).hasUserCalls();
+    rowByRow = true;
+    return openCoalesced(query, context);
   }
 
   /// Returns whether each operator with volatile calls emits a row before it reads the next.

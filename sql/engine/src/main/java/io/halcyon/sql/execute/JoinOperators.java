@@ -14,6 +14,7 @@ import io.halcyon.sql.execute.join.JoinSpec;
 import io.halcyon.sql.execute.join.MergeJoin;
 import io.halcyon.sql.execute.operator.BatchSources;
 import io.halcyon.sql.execute.operator.ReadAhead;
+import io.halcyon.sql.execute.operator.SharedSpool;
 import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.logical.JoinKey;
@@ -41,15 +42,35 @@ record JoinOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
     return new MergeJoin(
         spec,
         join.key(),
-        executor.open(join.left(), context),
-        executor.open(join.right(), context),
+        executor.inCallOrder(executor.open(join.left(), context), join.condition().residual()),
+        executor.inCallOrder(executor.open(join.right(), context), join.condition().residual()),
         context,
         executor.memory(plan));
   }
 
   BatchSource open(PhysicalOperator.HashJoin join) {
+    Supplier<BatchSource> lefts =
+        () ->
+            executor.inCallOrder(executor.open(join.left(), context), join.condition().residual());
+    Supplier<BatchSource> rights = () -> executor.open(join.right(), context);
+    CallOrder order = executor.callOrder();
+    if (!order.changesSettings(join.right()) || order.changesSettings(join.left())) {
+      return open(join, lefts.get(), rights);
+    }
+    // The input that changes settings goes first, so that the other is read with them.
+    SharedSpool first =
+        new SharedSpool(
+            BatchSources.lazily(rights),
+            BatchSources.types(join.right().columns()),
+            executor.memory(plan));
+    executor.budget().onClose(first::close);
     return open(
-        join, executor.open(join.left(), context), () -> executor.open(join.right(), context));
+        join,
+        BatchSources.lazily(() -> {
+          first.drain();
+          return lefts.get();
+        }),
+        first::read);
   }
 
   /// Joins the given rows instead of the plan's inputs.
@@ -151,7 +172,10 @@ record JoinOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
         remapped.residual.isEmpty()
             ? null
             : Conjunction.folded(remapped.residual, left.kept.size() + right.kept.size(), context),
-        condition.search());
+        condition.search(),
+        executor.isRowByRow() && executor.callOrder().mattersTo(condition.residual())
+            ? 1
+            : Batch.ROWS);
   }
 
   /// A join's condition over the columns `left` and `right` of its inputs.

@@ -34,8 +34,8 @@ public final class LockRows {
     result = query;
   }
 
-  /// Sets how many result rows the client currently requests. A cursor locks no more than that.
-  public void demand(long rows) {
+  /// See {@link Executor#demand}.
+  void demand(long rows) {
     if (resultLocker != null) {
       resultLocker.demand(rows);
     }

@@ -100,7 +100,6 @@ final class LockingSource implements BatchSource {
         file == null
             ? BatchSources.of(kept)
             : BatchSources.chain(List.of(BatchSources.of(kept), file.read()));
-    lockers.stream().filter(Objects::nonNull).forEach(RowLocker::detach);
   }
 
   @Override

@@ -8,6 +8,8 @@ import io.halcyon.sql.bound.BoundExpression.Constant;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.Group;
 import io.halcyon.sql.bound.DeterminismAnalyzer;
+import io.halcyon.sql.bound.QueryParts;
+import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.bound.VolatileCalls;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
@@ -37,6 +39,7 @@ import io.halcyon.sql.value.BatchSource;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -112,13 +115,12 @@ final class OperatorFactory {
       case PhysicalOperator.MergeJoin join -> new JoinOperators(executor, plan, context).open(join);
       case PhysicalOperator.LateralJoin(var input, var join)
           when LateralFunctionJoin.supports(join) && !executor.isRowByRow() ->
-          lateralFunctions(executor.open(input, context), join, context);
-      case PhysicalOperator.LateralJoin(var input, var join) ->
-          new LateralJoin(
-              executor.open(input, context),
-              rows -> executor.subplans(context).lateral(join.right(), rows, context),
+          lateralFunctions(
+              executor.inCallOrder(
+                  executor.open(input, context), UserCalls.expressionsOf(join.right())),
               join,
               context);
+      case PhysicalOperator.LateralJoin(var input, var join) -> lateral(input, join, context);
       case PhysicalOperator.TopNJoin join -> new TopNOperators(executor, context).open(join);
       case PhysicalOperator.TopNDriver driver -> new TopNOperators(executor, context).open(driver);
       case PhysicalOperator.TopNGroups groups -> new TopNOperators(executor, context).open(groups);
@@ -144,6 +146,20 @@ final class OperatorFactory {
     return gathers ? BatchSources.coalesced(rows, input.columns()) : rows;
   }
 
+  private BatchSource lateral(PhysicalPlan input, BoundQuery.Join join, EvaluationContext context) {
+    List<BoundExpression> condition = Conjuncts.of(join.condition());
+    boolean testsInOrder = executor.callOrder().mattersTo(condition);
+    return new LateralJoin(
+        executor.inCallOrder(executor.open(input, context), UserCalls.expressionsOf(join.right())),
+        rows -> {
+          IntFunction<BatchSource> rights =
+              executor.subplans(context).lateral(join.right(), rows, context);
+          return testsInOrder ? row -> executor.inCallOrder(rights.apply(row), condition) : rights;
+        },
+        join,
+        context);
+  }
+
   private BatchSource lateralFunctions(
       BatchSource left, BoundQuery.Join join, EvaluationContext context) {
     PhysicalPlan scan = executor.optimizer().subquery(join.right(), false, context);
@@ -167,7 +183,8 @@ final class OperatorFactory {
   private BatchSource source(BoundQuery leaf, EvaluationContext context) {
     return switch (leaf) {
       case BoundQuery.SingleRow _ -> BatchSource.of(Batch.SINGLE_ROW);
-      case BoundQuery.Rows rows -> LeafSources.values(rows, executor.isRowByRow(), context);
+      case BoundQuery.Rows rows ->
+          LeafSources.values(rows, executor.isRowByRow(), executor.callOrder().rowByRow(), context);
       case BoundQuery.FunctionScan scan ->
           BatchSources.lazily(() -> LeafSources.functions(scan, context));
       case BoundQuery.WorkTable rows -> executor.withQueries().open(rows);
@@ -243,7 +260,8 @@ final class OperatorFactory {
           executor.instrumented(input, rows),
           executor.memory(plan));
     }
-    BatchSource rows = executor.open(input, context);
+    BatchSource rows =
+        executor.inCallOrder(executor.open(input, context), QueryParts.expressions(group));
     return GroupSource.of(
         group,
         VolatileCalls.in(group.aggregates()).mayInteract()

@@ -57,9 +57,11 @@ record ScanOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
           ? adaptive(scan, fallback)
           : BatchSources.lazily(() -> inTwoPasses(scan, fallback));
     }
-    // The bounds may depend on a subquery, which must not run unless rows are requested.
+    // The bounds may depend on a subquery, which must not run unless rows are requested, or on a
+    // setting that earlier rows change.
     boolean waits =
-        Lists.any(scan.access().conditions(), each -> BoundTrees.has(each, Subquery.class));
+        executor.callOrder().changesSettings()
+            || Lists.any(scan.access().conditions(), each -> BoundTrees.has(each, Subquery.class));
     return corrected(
         widened(waits ? BatchSources.lazily(() -> read(scan, groups)) : read(scan, groups), scan),
         scan);

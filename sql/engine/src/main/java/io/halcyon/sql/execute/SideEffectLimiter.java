@@ -23,10 +23,11 @@ final class SideEffectLimiter {
   /// @param rowsWanted the maximum number of rows that will be consumed
   static BatchSource apply(
       Executor executor,
-      BatchSource input,
+      BatchSource rows,
       UnaryOperator<BatchSource> step,
       List<BoundExpression> evaluated,
       long rowsWanted) {
+    BatchSource input = executor.inCallOrder(rows, evaluated);
     boolean hasLimit = rowsWanted < Long.MAX_VALUE;
     VolatileCalls calls = VolatileCalls.in(evaluated);
     boolean oneAtATime = executor.isRowByRow() || calls.mayInteract();
@@ -43,9 +44,9 @@ final class SideEffectLimiter {
         BatchSources.sliced(input, () -> Math.clamp(wanted[0], 1, Batch.ROWS));
     return BatchSources.mapped(
         step.apply(limitedInput),
-        rows -> {
-          wanted[0] -= rows.size();
-          return rows;
+        batch -> {
+          wanted[0] -= batch.size();
+          return batch;
         });
   }
 }

@@ -1,7 +1,6 @@
 package io.halcyon.sql.execute;
 
 import io.halcyon.core.runtime.Maps;
-import io.halcyon.sql.bind.ScanSearch;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.CommonTable.Definition;
 import io.halcyon.sql.bound.OuterReferences;
@@ -120,13 +119,6 @@ final class WithQueries {
             BatchSources.types(query.columns()),
             memory);
     owner.put(definition, new SpooledCte(rows, outerRows));
-    // A function may modify a table, after which no scan of it can begin. A recursion is not
-    // drained, because it may be infinite.
-    if (executor.callsVolatileFunctions()
-        && !(query instanceof BoundQuery.Recursion)
-        && ScanSearch.any(query, _ -> true)) {
-      rows.drain();
-    }
     return rows;
   }
 

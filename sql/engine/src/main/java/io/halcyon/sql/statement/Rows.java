@@ -6,8 +6,9 @@ import io.halcyon.sql.value.Batch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The result of a statement, read a batch at a time. A statement that writes has already done so
-/// when its result is returned. Owned by the connection's thread.
+/// The result of a statement, read a batch at a time. DML has already run when its result is
+/// returned, but a query calls its functions as its rows are read. Owned by the connection's
+/// thread.
 public interface Rows extends AutoCloseable {
   List<OutputColumn> columns();
 

@@ -1,9 +1,12 @@
 package io.halcyon.sql.storage;
 
 import io.halcyon.sql.encoding.KeyRange;
+import java.util.List;
 
 /// Describes the writes that a transaction has buffered.
 public interface BufferedWrites {
+  long UNWRITTEN = -1;
+
   /// Returns an upper bound on the number of buffered writes, at no cost.
   long writeCount();
 
@@ -11,6 +14,14 @@ public interface BufferedWrites {
   /// WritePage#of}.
   WritePage writesIn(KeyRange range, int countMax, long bytesMax);
 
-  /// Returns whether the transaction has written or removed a key.
-  boolean hasWritten(byte[] key);
+  /// Returns whether any command of the transaction has written or removed a key.
+  default boolean hasWritten(byte[] key) {
+    return commandsOf(List.of(key))[0] != UNWRITTEN;
+  }
+
+  /// Returns for each key the command that has last written or removed it, or [#UNWRITTEN].
+  long[] commandsOf(List<byte[]> keys);
+
+  /// Returns the transaction's commands. They decide which of the writes a read sees.
+  Commands commands();
 }

@@ -25,12 +25,16 @@ public record WritePage(List<Write> writes, byte @Nullable [] next) {
   /// Takes writes until the next would exceed a limit, and at least one.
   ///
   /// @param all in key order
+  /// @param converter returns null for a write that the read does not see
   public static <T> WritePage of(
-      Iterator<T> all, Function<T, Write> converter, int countMax, long bytesMax) {
+      Iterator<T> all, Function<T, @Nullable Write> converter, int countMax, long bytesMax) {
     List<Write> writes = new ArrayList<>();
     long bytes = 0;
     while (all.hasNext()) {
       Write write = converter.apply(all.next());
+      if (write == null) {
+        continue;
+      }
       bytes += write.bytes();
       if (!writes.isEmpty() && (writes.size() >= countMax || bytes > bytesMax)) {
         return new WritePage(writes, write.key());

@@ -2,6 +2,7 @@ package io.halcyon.sql.engine;
 
 import static io.halcyon.sql.engine.InMemoryStorage.PAGE;
 
+import io.halcyon.core.command.Command;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.TxnConflict;
@@ -15,6 +16,7 @@ import io.halcyon.sql.encoding.RowKeyMapping;
 import io.halcyon.sql.encoding.RowPatch;
 import io.halcyon.sql.fragment.MultiRangeFragment;
 import io.halcyon.sql.fragment.SampleRequest;
+import io.halcyon.sql.storage.Commands;
 import io.halcyon.sql.storage.DiskMap;
 import io.halcyon.sql.storage.ReadObserver;
 import io.halcyon.sql.storage.Savepoints;
@@ -27,14 +29,17 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
+import org.pcollections.TreePMap;
 
 /// A transaction on an {@link InMemoryStorage}. It takes no locks and validates no reads.
 final class InMemoryTransaction implements StorageTransaction {
@@ -50,6 +55,11 @@ final class InMemoryTransaction implements StorageTransaction {
   private final List<byte[]> deleted = new ArrayList<>();
   private final NavigableSet<byte[]> written = new TreeSet<>(Arrays::compareUnsigned);
   private final List<byte[]> presumed = new ArrayList<>();
+  private final Commands commands = new Commands();
+  // The data before the first write of each command, as far as it may still be read.
+  private final NavigableMap<Long, PSortedMap<byte[], byte[]>> earlier = new TreeMap<>();
+  private PSortedMap<byte[], Long> writers = TreePMap.empty(Arrays::compareUnsigned);
+  private final Savepoints<PSortedMap<byte[], Long>> savedWriters = new Savepoints<>();
   private boolean patchFailed;
   private byte @Nullable [] patchAnswer;
   private boolean exclusive;
@@ -78,8 +88,26 @@ final class InMemoryTransaction implements StorageTransaction {
 
   @Override
   public List<byte @Nullable []> getEntries(List<byte[]> keys, RowHint rows) {
-    keys.forEach(key -> join(rows, key, now.get(key)));
+    keys.forEach(key -> join(rows, key, visible().get(key)));
     return get(keys);
+  }
+
+  private PSortedMap<byte[], byte[]> visible() {
+    var state = earlier.ceilingEntry(commands.reading());
+    return state == null ? now : state.getValue();
+  }
+
+  private void beforeWrite(byte[] key) {
+    requireWriter();
+    Command command = commands.writing();
+    if (earlier.putIfAbsent(command.number(), now) == null) {
+      earlier
+          .keySet()
+          .removeIf(each ->
+              command.readers().upTo(each).highest()
+                  <= Objects.requireNonNullElse(earlier.lowerKey(each), 0L));
+    }
+    writers = writers.plus(key, command.number());
   }
 
   /// A cluster would miss a key whose token its range does not name.
@@ -98,7 +126,7 @@ final class InMemoryTransaction implements StorageTransaction {
 
   @Override
   public byte @Nullable [] getValidated(byte[] key) {
-    return now.get(key);
+    return visible().get(key);
   }
 
   @Override
@@ -120,7 +148,7 @@ final class InMemoryTransaction implements StorageTransaction {
   @Override
   public List<byte @Nullable []> peek(List<byte[]> keys) {
     List<byte @Nullable []> values = new ArrayList<>();
-    keys.forEach(key -> values.add(now.get(key)));
+    keys.forEach(key -> values.add(visible().get(key)));
     storage.counts().rowsRead += keys.size();
     return values;
   }
@@ -137,6 +165,7 @@ final class InMemoryTransaction implements StorageTransaction {
           base = base.plus(key, value);
           now = now.plus(key, value);
           savepoints.replaceAll(saved -> saved.plus(key, value));
+          earlier.replaceAll((_, saved) -> saved.plus(key, value));
         }
       }
     }
@@ -160,7 +189,7 @@ final class InMemoryTransaction implements StorageTransaction {
   @Override
   public ScanPage scan(ScanRequest request) {
     storage.asked();
-    var range = now.subMap(request.start(), true, request.end(), false);
+    var range = visible().subMap(request.start(), true, request.end(), false);
     var ordered = request.reverse() ? range.descendingMap() : range;
     List<byte[]> keys = new ArrayList<>();
     List<byte[]> values = new ArrayList<>();
@@ -189,7 +218,7 @@ final class InMemoryTransaction implements StorageTransaction {
       List<byte[]> keys = new ArrayList<>();
       List<byte[]> values = new ArrayList<>();
       KeyRange rest = left == 0 ? range : null;
-      var rows = now.subMap(range.start(), true, range.toBefore(), false);
+      var rows = visible().subMap(range.start(), true, range.toBefore(), false);
       for (var entry : (request.reverse() ? rows.descendingMap() : rows).entrySet()) {
         if (keys.size() == wanted) {
           boolean enough = wanted == request.limitEach();
@@ -222,14 +251,19 @@ final class InMemoryTransaction implements StorageTransaction {
   public WritePage writesIn(KeyRange range, int countMax, long bytesMax) {
     return WritePage.of(
         written.subSet(range.start(), range.toBefore()).iterator(),
-        key -> new WritePage.Write(key, now.get(key)),
+        key -> new WritePage.Write(key, visible().get(key)),
         countMax,
         bytesMax);
   }
 
   @Override
-  public boolean hasWritten(byte[] key) {
-    return written.contains(key);
+  public long[] commandsOf(List<byte[]> keys) {
+    return keys.stream().mapToLong(key -> writers.getOrDefault(key, UNWRITTEN)).toArray();
+  }
+
+  @Override
+  public Commands commands() {
+    return commands;
   }
 
   @Override
@@ -358,7 +392,7 @@ final class InMemoryTransaction implements StorageTransaction {
 
   @Override
   public void put(byte[] key, byte[] value) {
-    requireWriter();
+    beforeWrite(key);
     now = now.plus(key, value);
     written.add(key);
     storage.counts().rowsWritten++;
@@ -394,7 +428,7 @@ final class InMemoryTransaction implements StorageTransaction {
 
   @Override
   public void delete(byte[] key) {
-    requireWriter();
+    beforeWrite(key);
     now = now.minus(key);
     deleted.add(key);
     written.add(key);
@@ -403,16 +437,20 @@ final class InMemoryTransaction implements StorageTransaction {
   @Override
   public void savepoint(String name) {
     savepoints.add(name, now);
+    savedWriters.add(name, writers);
+    commands.next();
   }
 
   @Override
   public void rollbackTo(String name) {
     now = savepoints.backTo(name);
+    writers = savedWriters.backTo(name);
   }
 
   @Override
   public void release(String name) {
     savepoints.release(name);
+    savedWriters.release(name);
   }
 
   @Override

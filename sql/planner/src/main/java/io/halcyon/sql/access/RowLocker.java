@@ -9,10 +9,6 @@ public interface RowLocker {
   /// Locks rows, which are as wide as the relation.
   Locked lock(Batch rows);
 
-  /// Allows other statements to run between subsequent calls. Rows that those statements change are
-  /// omitted.
-  void detach();
-
   /// The locked rows, excluding skipped and deleted rows.
   ///
   /// @param rows the current versions of the rows

@@ -11,8 +11,9 @@ import io.halcyon.sql.error.Position;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Moves a select list that calls a user's volatile function above `ORDER BY` and `LIMIT`. An
-/// insert can then evaluate it just before it writes each row. Stateless.
+/// Moves a select list that calls a user's volatile function above `ORDER BY` and `LIMIT`. As in
+/// PostgreSQL, the calls are then made in the order of the rows, and only for those that are read.
+/// Stateless.
 final class PostponedSelectList {
   private PostponedSelectList() {}
 
@@ -23,6 +24,8 @@ final class PostponedSelectList {
           when offset == null && of(input) instanceof BoundQuery.Project list && isMovable(list) ->
           new BoundQuery.Project(
               new BoundQuery.Limit(list.input(), count, null), list.columns(), list.expressions());
+      case BoundQuery.Limit(BoundQuery.Sort input, var count, var offset) when offset != null ->
+          new BoundQuery.Limit(of(input), count, offset);
       case BoundQuery.Sort sort
           when sort.input() instanceof BoundQuery.Project list && isMovable(list) ->
           aboveSort(sort, list);

@@ -83,7 +83,7 @@ public final class QueryBinder {
 
   /// Binds a nested or top-level query.
   BoundQuery query(Query query, @Nullable Scope outer) {
-    return with(query.with(), outer, () -> body(query, outer));
+    return PostponedSelectList.of(with(query.with(), outer, () -> body(query, outer)));
   }
 
   /// Binds the query of an `INSERT`, or one input of a set operation.

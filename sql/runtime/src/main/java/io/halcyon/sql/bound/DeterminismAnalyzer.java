@@ -48,6 +48,12 @@ public final class DeterminismAnalyzer {
     return depends(query, false);
   }
 
+  /// Returns whether one of a query's inputs is the result of DML.
+  public static boolean readsDmlResults(BoundQuery query) {
+    return query instanceof BoundQuery.DmlCte
+        || Lists.any(QueryParts.inputs(query), input -> readsDmlResults(input.query()));
+  }
+
   /// Returns whether the query has side effects or, if `includeTransientRows` is set, reads a work
   /// table or the result of DML.
   private static boolean depends(BoundQuery query, boolean includeTransientRows) {

@@ -1,6 +1,7 @@
 package io.halcyon.sql.bound;
 
 import io.halcyon.sql.function.Function;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -55,6 +56,13 @@ public final class UserCalls {
   public static boolean hasVolatileOperator(BoundExpression expression) {
     Function function = ofOperator(expression);
     return function != null && function.volatility() == Function.Volatility.VOLATILE;
+  }
+
+  /// Returns the expressions of a query and of its inputs.
+  public static List<BoundExpression> expressionsOf(BoundQuery query) {
+    List<BoundExpression> all = new ArrayList<>(QueryParts.expressions(query));
+    QueryParts.inputs(query).forEach(input -> all.addAll(expressionsOf(input.query())));
+    return all;
   }
 
   /// Visits all expressions of a query, recursively.

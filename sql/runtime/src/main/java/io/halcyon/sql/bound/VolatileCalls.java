@@ -126,6 +126,15 @@ public final class VolatileCalls {
     return has("nextval") || has("setval") || hasUserCalls();
   }
 
+  /// Returns whether a value may depend on a setting.
+  public boolean mayReadSettings() {
+    return mayReadSettings || !stable.isEmpty() || hasUserCalls();
+  }
+
+  public boolean callsSetConfig() {
+    return has("set_config");
+  }
+
   public boolean hasUserCalls() {
     return calls.stream().anyMatch(call -> call.function().isOfUsers());
   }

@@ -4,6 +4,8 @@ import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.lexer.Lexer;
 import io.halcyon.sql.lexer.TokenKind;
 import io.halcyon.sql.lexer.TokenList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -35,20 +37,57 @@ public record FunctionBodySummary(Reach reach, Set<String> calls) {
           "analyze",
           "reassign");
 
+  /// The functions that separate their arguments by `FROM`.
+  private static final Set<String> TAKING_FROM = Set.of("extract", "overlay", "substring", "trim");
+
+  /// Returns whether a body may change a setting itself. Unlike the summary, this is not stored.
+  public static boolean mayChangeSettings(String body, boolean isVolatile) {
+    TokenList tokens = Lexer.scan(body);
+    boolean inUpdate = false;
+    for (int i = 0; i < tokens.count(); i++) {
+      String word = wordAt(tokens, i);
+      boolean sets =
+          word.equals("reset") || word.equals("execute") || (word.equals("set") && !inUpdate);
+      if (word.equals("set_config") || (sets && isVolatile)) {
+        return true;
+      }
+      inUpdate = word.equals("update") || (inUpdate && !tokens.text(i).equals(";"));
+    }
+    return false;
+  }
+
+  private static String wordAt(TokenList tokens, int index) {
+    TokenKind kind = tokens.kind(index);
+    return kind == TokenKind.KEYWORD || kind == TokenKind.IDENTIFIER ? tokens.text(index) : "";
+  }
+
   public static FunctionBodySummary of(String body) {
     TokenList tokens = Lexer.scan(body);
     Reach reach = Reach.NONE;
     Set<String> calls = new HashSet<>();
     String before = "";
+    // The word before each open parenthesis, the innermost first.
+    Deque<String> opened = new ArrayDeque<>();
     for (int i = 0; i + 1 < tokens.count(); i++) {
       TokenKind kind = tokens.kind(i);
-      String word = kind == TokenKind.KEYWORD || kind == TokenKind.IDENTIFIER ? tokens.text(i) : "";
+      String word = wordAt(tokens, i);
+      if (kind == TokenKind.SYMBOL && tokens.text(i).equals("(")) {
+        opened.push(before);
+      } else if (kind == TokenKind.SYMBOL && tokens.text(i).equals(")")) {
+        opened.poll();
+      } else if (word.equals("select") && !opened.isEmpty()) {
+        // The parenthesis holds a query, so the word before it was no function.
+        opened.pop();
+        opened.push("");
+      }
+      boolean separates =
+          before.equals("distinct")
+              || (!opened.isEmpty() && TAKING_FROM.contains(opened.getFirst()));
       // `NEW.comment` is a column.
       boolean plain = !before.equals(".");
       if (plain && WRITING.contains(word)) {
         reach = Reach.WRITES;
-      } else if (plain
-          && (READING.contains(word) || (word.equals("from") && !before.equals("distinct")))) {
+      } else if (plain && (READING.contains(word) || (word.equals("from") && !separates))) {
         reach = reach.max(Reach.READS);
       }
       if (!word.isEmpty()

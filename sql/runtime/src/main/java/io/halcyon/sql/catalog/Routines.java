@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,9 @@ public final class Routines {
   private final Map<Integer, List<Integer>> inConditions = new ConcurrentHashMap<>();
   private final Map<Integer, List<Integer>> inPartitions = new ConcurrentHashMap<>();
   private final Map<Integer, List<Integer>> inRows = new ConcurrentHashMap<>();
+
+  private final Map<Integer, Boolean> seeingEarlierRows = new ConcurrentHashMap<>();
+  private final Map<Integer, Boolean> changingSettings = new ConcurrentHashMap<>();
 
   Routines(CatalogSnapshot catalog) {
     this.catalog = catalog;
@@ -115,6 +119,42 @@ public final class Routines {
     return ids.stream().anyMatch(id -> of(id).reach() == Reach.WRITES);
   }
 
+  /// Returns whether it matters to any of the functions, or to its callers, when it is called: it
+  /// or a callee is volatile and may use tables, or may change a setting.
+  public boolean dependOnOrder(Collection<Integer> ids) {
+    return anyReaches(
+            ids,
+            seeingEarlierRows,
+            each ->
+                each.volatility() == Function.Volatility.VOLATILE
+                    && of(each.id()).reach() != Reach.NONE)
+        || mayChangeSettings(ids);
+  }
+
+  /// Returns whether any of the functions may change a setting.
+  public boolean mayChangeSettings(Collection<Integer> ids) {
+    return anyReaches(
+        ids,
+        changingSettings,
+        each ->
+            each.aggregate() == null
+                && FunctionBodySummary.mayChangeSettings(
+                    each.body(), each.volatility() == Function.Volatility.VOLATILE));
+  }
+
+  /// Tests functions and their transitive callees.
+  private boolean anyReaches(
+      Collection<Integer> ids, Map<Integer, Boolean> known, Predicate<FunctionDescriptor> test) {
+    return Lists.any(
+        ids,
+        id ->
+            known.computeIfAbsent(
+                id,
+                _ ->
+                    test.test(of(id).descriptor())
+                        || Lists.any(calledBy(of(id).descriptor()), test)));
+  }
+
   /// Returns whether `overload` is a candidate where the body of `caller` uses an unqualified
   /// built-in name. It must have the same owner or belong to a superuser. The reason is that the
   /// body may run for a policy or with its owner's privileges, under a search path that the
@@ -150,10 +190,17 @@ public final class Routines {
             table.id(),
             _ ->
                 catalog.partitions().subtree(table).stream()
-                    .flatMap(each -> betweenOwnRows(each).stream())
+                    .flatMap(each -> betweenOwnRows(each, _ -> true).stream())
                     .distinct()
                     .toList())
-        : betweenOwnRows(table);
+        : betweenOwnRows(table, _ -> true);
+  }
+
+  /// Like {@link #betweenRows(TableDescriptor)}, without the table's triggers for other events.
+  public List<Integer> betweenRows(TableDescriptor table, List<TriggerDescriptor.Event> events) {
+    return table.partitioned()
+        ? betweenRows(table)
+        : betweenOwnRows(table, each -> Lists.any(events, each.events()::contains));
   }
 
   /// Returns the ids of the functions that the checks and generated columns of a table and of its
@@ -194,14 +241,15 @@ public final class Routines {
         .flatMap(text -> calledIn(table, text.slot(), text.sql()).stream());
   }
 
-  private List<Integer> betweenOwnRows(TableDescriptor table) {
+  private List<Integer> betweenOwnRows(TableDescriptor table, Predicate<TriggerDescriptor> fires) {
     List<Integer> ids = new ArrayList<>();
     for (int id : ofRowExpressions(table)) {
       if (of(id).reach() != Reach.NONE) {
         ids.add(id);
       }
     }
-    for (TriggerDescriptor trigger : Lists.filter(table.triggers(), TriggerDescriptor::eachRow)) {
+    for (TriggerDescriptor trigger :
+        Lists.filter(table.triggers(), fires.and(TriggerDescriptor::eachRow))) {
       if (trigger.before()) {
         ids.add(trigger.function());
       }
@@ -408,10 +456,14 @@ public final class Routines {
           .map(id -> catalog.find(id) instanceof FunctionDescriptor step ? reach(step) : Reach.NONE)
           .reduce(Reach.NONE, Reach::max);
     }
+    // A stable function does not write itself, but may call one that does.
     Reach reach =
-        calledBy(function).stream()
-            .map(FunctionDescriptor::reach)
-            .reduce(function.reach(), Reach::max);
-    return function.volatility() == Function.Volatility.VOLATILE ? reach : reach.min(Reach.READS);
+        Stream.concat(Stream.of(function), calledBy(function).stream())
+            .map(each ->
+                each.volatility() == Function.Volatility.VOLATILE
+                    ? each.reach()
+                    : each.reach().min(Reach.READS))
+            .reduce(Reach.NONE, Reach::max);
+    return function.volatility() == Function.Volatility.IMMUTABLE ? reach.min(Reach.READS) : reach;
   }
 }

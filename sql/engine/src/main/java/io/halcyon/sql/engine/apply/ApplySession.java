@@ -6,7 +6,6 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.auth.privilege.ReplicationRole;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.AuditAndQuotaHook;
@@ -15,8 +14,7 @@ import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.engine.session.DistributedEngineSession;
 import io.halcyon.sql.engine.subscription.TargetTables;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
-import io.halcyon.sql.engine.transaction.HalloweenProtection;
-import io.halcyon.sql.engine.transaction.StatementStack;
+import io.halcyon.sql.engine.transaction.StatementFrame;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
@@ -235,9 +233,7 @@ final class ApplySession implements AutoCloseable {
         .call(() -> {
           SessionContext own = session.context();
           try (MemoryBudget budget = engine.memory()) {
-            var frame =
-                new StatementStack.StatementFrame(
-                    true, Reach.WRITES, own, new HalloweenProtection(budget));
+            var frame = new StatementFrame(own);
             frame.targets(id -> id == table.id());
             EvaluationContext context =
                 new Executor(transaction().tables(), budget)

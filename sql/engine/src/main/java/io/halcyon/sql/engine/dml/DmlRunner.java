@@ -7,7 +7,6 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.RowChecks;
 import io.halcyon.sql.bound.RowIdentifiers;
-import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
@@ -17,10 +16,12 @@ import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.execute.operator.BatchSources;
 import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.table.GeneratedColumns;
 import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.dml.RowAuthor;
 import io.halcyon.sql.table.dml.RowWriter;
 import io.halcyon.sql.table.dml.TableModifier;
 import io.halcyon.sql.table.dml.Triggers;
@@ -29,7 +30,9 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
 import io.halcyon.sql.value.Vector;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,43 +40,77 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Executes one DML operation: a statement's main operation, or a data-modifying CTE. The source is
-/// read completely before anything is written, so the operation never sees its own writes. The
-/// exception is a bulk load, which streams rows from other tables.
-final class DmlRunner {
+/// Executes one DML operation: a statement's main operation, or a data-modifying CTE. It runs as
+/// far as its `RETURNING` rows are read, and to its end if it has none.
+final class DmlRunner implements BatchSource {
+  private final BoundDml dml;
   private final EngineTransaction transaction;
   private final Executor executor;
   private final EvaluationContext context;
-  private final Consumer<Batch> returningSink;
+  private final DmlSource source;
+  private final Deque<Batch> returned = new ArrayDeque<>(1);
+  // Writes each batch of the source as it is read; null until the operation has begun.
+  private @Nullable BatchSource steps;
   private long count;
 
-  /// @param returningSink receives the `RETURNING` rows
+  /// @param dml an operation of the statement that was last begun in {@link TableModifier}
   DmlRunner(
-      EngineTransaction transaction,
-      Executor executor,
-      EvaluationContext context,
-      Consumer<Batch> returningSink) {
-    this.returningSink = returningSink;
+      BoundDml dml, EngineTransaction transaction, Executor executor, EvaluationContext context) {
+    this.dml = dml;
     this.transaction = transaction;
     this.executor = executor;
     this.context = context;
+    this.source = new DmlSource(dml, transaction.snapshot(), executor, context);
   }
 
-  /// Executes an operation of the statement that was last begun in {@link TableModifier}, and
-  /// returns its command tag.
-  String run(BoundDml dml) {
-    switch (dml) {
+  @Override
+  public @Nullable Batch next() {
+    if (steps == null) {
+      steps = begin();
+    }
+    while (returned.isEmpty() && steps.next() != null) {
+      // The step has added what it returns.
+    }
+    return returned.poll();
+  }
+
+  @Override
+  public void close() {
+    if (steps != null) {
+      steps.close();
+    }
+  }
+
+  private BatchSource begin() {
+    return switch (dml) {
       case BoundDml _ when dml.target().isView() -> {
         InsteadOfTriggerRunner triggers = new InsteadOfTriggerRunner(dml, transaction, context);
-        SpooledRows.of(dml.source(), executor, context, _ -> {})
-            .drain(rows -> onRowsModified(dml, triggers.run(rows)));
+        yield steps(source.open(_ -> {}), rows -> onRowsModified(dml, triggers.run(rows)));
       }
       case BoundDml.Insert insert -> insert(insert);
       case BoundDml.Update update -> update(update);
       case BoundDml.Delete delete -> delete(delete);
-      case BoundDml.Merge merge ->
-          count = new MergeRunner(transaction, executor, context, merge).run();
-    }
+      case BoundDml.Merge merge -> {
+        MergeRunner runner = new MergeRunner(transaction, context, merge);
+        runner.begin();
+        yield steps(
+            source.isRowByRow() ? source.open(_ -> {}) : executor.open(merge.source(), context),
+            rows -> count += runner.merge(rows));
+      }
+    };
+  }
+
+  private static BatchSource steps(BatchSource rows, Consumer<Batch> write) {
+    return BatchSources.mapped(
+        rows,
+        batch -> {
+          write.accept(batch);
+          return batch;
+        });
+  }
+
+  /// Returns the command tag, once the operation has ended.
+  String tag() {
     return tag(dml, count);
   }
 
@@ -98,7 +135,7 @@ final class DmlRunner {
     return CompiledExpression.folded(expression, width, context);
   }
 
-  private void insert(BoundDml.Insert insert) {
+  private BatchSource insert(BoundDml.Insert insert) {
     TableLayout layout = layout(insert);
     TableDescriptor table = layout.table();
     int sourceWidth = insert.source().columns().size();
@@ -132,13 +169,11 @@ final class DmlRunner {
             upsert.insert(rows, changed -> onRowsModified(insert, changed));
           }
         };
-    RowAtATimeSource rowAtATime = new RowAtATimeSource(transaction, executor, context);
-    if (rowAtATime.isNeededBy(insert)) {
-      rowAtATime.forEach(insert, source -> write.accept(newRows(layout, values, source)));
-      return;
+    if (source.isRowByRow()) {
+      return steps(source.open(_ -> {}), row -> write.accept(newRows(layout, values, row)));
     }
-    boolean inRowOrder = rowAtATime.needsRowOrder(insert);
-    BatchSource source =
+    boolean inRowOrder = source.needsRowOrder(insert);
+    BatchSource all =
         inRowOrder
             ? executor.openInRowOrder(sourceWithDefaults(insert), context)
             : executor.open(insert.source(), context);
@@ -148,11 +183,8 @@ final class DmlRunner {
             inRowOrder ? insert.target().relation().outputs() : insert.source().columns(),
             executor);
     spoolOrBulkLoad(
-        insert,
-        source,
-        spooled,
-        rows -> GeneratedColumns.fill(layout, complete.apply(rows), context));
-    spooled.drain(rows -> write.accept(complete.apply(rows)));
+        insert, all, spooled, rows -> GeneratedColumns.fill(layout, complete.apply(rows), context));
+    return steps(spooled.consume(), rows -> write.accept(complete.apply(rows)));
   }
 
   /// Returns a query that produces an insert's new rows, without their generated columns.
@@ -165,17 +197,6 @@ final class DmlRunner {
           value == null ? new BoundExpression.Constant(new Position(0), type, -1, null) : value);
     }
     return new BoundQuery.Project(insert.source(), columns, values);
-  }
-
-  /// Passes the source rows to a consumer: in batches, unless they must be processed one at a time.
-  private void forEachSourceBatch(BoundDml dml, Consumer<Batch> consumer) {
-    RowAtATimeSource rowAtATime = new RowAtATimeSource(transaction, executor, context);
-    if (rowAtATime.isNeededBy(dml)) {
-      rowAtATime.forEach(dml, consumer);
-    } else {
-      SpooledRows.of(dml.source(), executor, context, rows -> requireWritable(dml, rows))
-          .drain(consumer);
-    }
   }
 
   /// Marks a large source as bulk work, and fails as soon as it has more rows than a transaction
@@ -269,8 +290,7 @@ final class DmlRunner {
             && !insert.target().checksViews()
             && !insert.returning().given()
             && !transaction.tableModifier().isMultiPart()
-            && !TargetTableScans.isTargetReadBySource(insert)
-            && !transaction.snapshot().routines().mayWrite(UserCalls.in(insert.source()));
+            && !TargetTableScans.isTargetReadBySource(insert);
     return plain && RowLoad.mayLoad(transaction, table)
         ? RowLoad.ifEmpty(transaction, table, context)
         : null;
@@ -278,12 +298,9 @@ final class DmlRunner {
 
   private void load(
       RowLoad load, SpooledRows first, BatchSource rest, UnaryOperator<Batch> toTableRows) {
-    try (load) {
-      first.drain(batch -> {
-        load.add(toTableRows.apply(batch));
-        count += batch.size();
-      });
-      for (Batch batch = rest.next(); batch != null; batch = rest.next()) {
+    try (load;
+        BatchSource all = BatchSources.chain(List.of(first.consume(), rest))) {
+      for (Batch batch = all.next(); batch != null; batch = all.next()) {
         load.add(toTableRows.apply(batch));
         count += batch.size();
       }
@@ -305,7 +322,7 @@ final class DmlRunner {
     return table;
   }
 
-  private void update(BoundDml.Update update) {
+  private BatchSource update(BoundDml.Update update) {
     TableDescriptor table = targetOf(update);
     int width = table.columns().size();
     int sourceWidth = update.source().columns().size();
@@ -313,41 +330,42 @@ final class DmlRunner {
     Set<Integer> assigned = update.assignments().keySet();
     PolicyChecks policyChecks = new PolicyChecks(update.target().checks().updated(), context);
     triggers().fireBeforeStatement(table, Event.UPDATE, assigned);
-    forEachSourceBatch(
-        update,
+    return steps(
+        source.open(rows -> requireWritable(update, rows)),
         all -> {
-          Batch source = firstMatchPerTargetRow(table, all, sourceWidth > width + 1, seen);
-          if (source.size() == 0) {
+          Batch matched = firstMatchPerTargetRow(table, all, sourceWidth > width + 1, seen);
+          if (matched.size() == 0) {
             return;
           }
-          List<Vector> columns = new ArrayList<>(source.columns().subList(0, width));
+          List<Vector> columns = new ArrayList<>(matched.columns().subList(0, width));
           for (Map.Entry<Integer, BoundExpression> entry : update.assignments().entrySet()) {
             columns.set(
-                entry.getKey(), compiled(entry.getValue(), sourceWidth).evaluate(source, context));
+                entry.getKey(), compiled(entry.getValue(), sourceWidth).evaluate(matched, context));
           }
-          Batch before = new Batch(source.size(), source.columns().subList(0, width + 1));
+          Batch before = new Batch(matched.size(), matched.columns().subList(0, width + 1));
           WrittenRows changed =
               writer()
-                  .update(table, before, new Batch(source.size(), columns), assigned, policyChecks);
+                  .update(
+                      table, before, new Batch(matched.size(), columns), assigned, policyChecks);
           Batch joinedColumns =
-              new Batch(source.size(), source.columns().subList(width + 1, sourceWidth));
+              new Batch(matched.size(), matched.columns().subList(width + 1, sourceWidth));
           onRowsModified(
               update, Batches.beside(withVersions(changed.rows()), changed.of(joinedColumns)));
         });
   }
 
-  private void delete(BoundDml.Delete delete) {
+  private BatchSource delete(BoundDml.Delete delete) {
     TableDescriptor table = targetOf(delete);
     int width = table.columns().size();
     boolean joined = delete.source().columns().size() > width + 1;
     SpillingMap seen = transaction.tableModifier().newKeySet();
     triggers().fireBeforeStatement(table, Event.DELETE, Set.of());
-    forEachSourceBatch(
-        delete,
+    return steps(
+        source.open(rows -> requireWritable(delete, rows)),
         all -> {
-          Batch source = firstMatchPerTargetRow(table, all, joined, seen);
-          Batch targetRows = new Batch(source.size(), source.columns().subList(0, width + 1));
-          onRowsModified(delete, writer().delete(table, targetRows).of(source));
+          Batch matched = firstMatchPerTargetRow(table, all, joined, seen);
+          Batch targetRows = new Batch(matched.size(), matched.columns().subList(0, width + 1));
+          onRowsModified(delete, writer().delete(table, targetRows).of(matched));
         });
   }
 
@@ -359,13 +377,12 @@ final class DmlRunner {
     if (!joined && !tableModifier.isMultiPart()) {
       return rows;
     }
-    Batch targetRows = new Batch(rows.size(), rows.columns().subList(0, table.columns().size()));
-    List<byte @Nullable []> keys = tableModifier.keys(table, IndexDescriptor.PRIMARY, targetRows);
+    List<byte[]> keys = tableModifier.primaryKeys(table, rows);
+    List<RowAuthor> authors = tableModifier.authors(table, keys);
     int[] kept = new int[rows.size()];
     int size = 0;
     for (int row = 0; row < rows.size(); row++) {
-      byte[] key = keys.get(row);
-      if (key != null && !tableModifier.isModifiedByStatement(key) && (!joined || seen.add(key))) {
+      if (authors.get(row) != RowAuthor.STATEMENT && (!joined || seen.add(keys.get(row)))) {
         kept[size++] = row;
       }
     }
@@ -392,6 +409,6 @@ final class DmlRunner {
     for (BoundExpression expression : dml.returning().expressions()) {
       columns.add(compiled(expression, rows.columns().size()).evaluate(input, context));
     }
-    returningSink.accept(new Batch(rows.size(), columns));
+    returned.add(new Batch(rows.size(), columns));
   }
 }

@@ -1,17 +1,13 @@
 package io.halcyon.sql.engine.dml;
 
 import io.halcyon.core.runtime.Maps;
-import io.halcyon.sql.bind.ScanSearch;
-import io.halcyon.sql.bind.TargetTableScans;
 import io.halcyon.sql.bound.BoundDml;
 import io.halcyon.sql.bound.BoundQuery;
-import io.halcyon.sql.bound.UserCalls;
-import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.engine.prepare.CommandVisibility;
-import io.halcyon.sql.engine.prepare.StatementProperty;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.execute.operator.BatchSources;
+import io.halcyon.sql.execute.operator.SharedSpool;
 import io.halcyon.sql.statement.Outcome;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.table.write.UniqueCheck;
@@ -19,21 +15,21 @@ import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /// Runs one statement that modifies rows, directly or through data-modifying CTEs. All its parts
 /// see the data as it was before the statement. A CTE runs to completion when its rows are first
-/// read. CTEs that were never read run after the main part, last one first, as in PostgreSQL.
+/// read, unless functions could tell. What remains of the CTEs runs after the main part, last one
+/// first, as in PostgreSQL.
 public final class DmlStatementRunner implements Executor.CteDmlExecutor {
-  private static final StatementProperty DEFERS_WRITES = new StatementProperty();
 
   private final EngineTransaction transaction;
   private final Executor executor;
   private final EvaluationContext context;
   private final List<BoundQuery.DmlCte> modifyingCtes;
-  private final BiConsumer<BoundQuery.DmlCte, Runnable> cteWrapper;
-  private final IdentityHashMap<BoundQuery.DmlCte, SpooledRows> cteResults = Maps.fewByIdentity();
+  private final BiFunction<BoundQuery.DmlCte, BatchSource, BatchSource> cteWrapper;
+  private final IdentityHashMap<BoundQuery.DmlCte, SharedSpool> cteResults = Maps.fewByIdentity();
 
   /// @param modifyingCtes the data-modifying CTEs, in textual order
   public DmlStatementRunner(
@@ -41,17 +37,16 @@ public final class DmlStatementRunner implements Executor.CteDmlExecutor {
       Executor executor,
       EvaluationContext context,
       List<BoundQuery.DmlCte> modifyingCtes) {
-    this(transaction, executor, context, modifyingCtes, (_, execution) -> execution.run());
+    this(transaction, executor, context, modifyingCtes, (_, rows) -> rows);
   }
 
-  /// @param cteWrapper receives each data-modifying CTE with an action that it must run to execute
-  ///   the CTE
+  /// @param cteWrapper receives each data-modifying CTE with the rows whose reading executes it
   public DmlStatementRunner(
       EngineTransaction transaction,
       Executor executor,
       EvaluationContext context,
       List<BoundQuery.DmlCte> modifyingCtes,
-      BiConsumer<BoundQuery.DmlCte, Runnable> cteWrapper) {
+      BiFunction<BoundQuery.DmlCte, BatchSource, BatchSource> cteWrapper) {
     this.cteWrapper = cteWrapper;
     this.transaction = transaction;
     this.executor = executor;
@@ -87,13 +82,17 @@ public final class DmlStatementRunner implements Executor.CteDmlExecutor {
   }
 
   private Rows readAndWrite(BoundDml dml, UniqueCheck uniqueCheck) {
-    begin(
-        DEFERS_WRITES.holds(
-            dml, transaction.snapshot(), context.executorState(), () -> mustDeferWrites(dml)),
-        uniqueCheck);
+    begin(dml instanceof BoundDml.Merge || !modifyingCtes.isEmpty(), uniqueCheck);
     SpooledRows returned = new SpooledRows(dml.returning().columns(), executor);
-    DmlRunner runner = new DmlRunner(transaction, executor, context, returned::add);
-    String tag = runToCompletion(() -> runner.run(dml));
+    String tag =
+        runToCompletion(() -> {
+          try (var runner = new DmlRunner(dml, transaction, executor, context)) {
+            for (Batch rows = runner.next(); rows != null; rows = runner.next()) {
+              returned.add(rows);
+            }
+            return runner.tag();
+          }
+        });
     return new Outcome(tag, dml.returning().columns(), returned.read(), () -> null);
   }
 
@@ -104,7 +103,7 @@ public final class DmlStatementRunner implements Executor.CteDmlExecutor {
 
   /// Returns the rows of a query with data-modifying CTEs.
   List<Batch> rows(BoundQuery query) {
-    begin(!mayShowWrites(query), UniqueCheck.IMMEDIATE);
+    begin(true, UniqueCheck.IMMEDIATE);
     return runToCompletion(() -> executor.all(query, context));
   }
 
@@ -112,40 +111,14 @@ public final class DmlStatementRunner implements Executor.CteDmlExecutor {
   /// read.
   public BatchSource open(BoundQuery query) {
     return modifyingCtes.isEmpty()
-        ? executor.open(query, context)
+        ? executor.openCoalesced(query, context)
         : BatchSource.ofAll(() -> rows(query));
   }
 
-  private boolean mustDeferWrites(BoundDml dml) {
-    return dml instanceof BoundDml.Merge
-        || !modifyingCtes.isEmpty()
-        || TargetTableScans.isTargetReadByExpressions(dml)
-        || (CommandVisibility.withTriggers(transaction.snapshot(), dml).requiresDeferredWrites()
-            && !new RowAtATimeSource(transaction, executor, context).isObserved(dml));
-  }
-
-  /// Returns whether the query has a single CTE whose writes functions must see and no other part
-  /// can see.
-  private boolean mayShowWrites(BoundQuery query) {
-    if (modifyingCtes.size() != 1) {
-      return false;
-    }
-    BoundDml dml = modifyingCtes.getFirst().dml();
-    CatalogSnapshot catalog = transaction.snapshot();
-    return CommandVisibility.withTriggers(catalog, dml)
-            .and(CommandVisibility.ofCalls(catalog, () -> UserCalls.in(query)))
-            .and(CommandVisibility.ofCalls(catalog, () -> UserCalls.in(dml.source())))
-            .seesEarlierRows()
-        && !TargetTableScans.isTargetReadByExpressions(dml)
-        && !ScanSearch.any(query, TargetTableScans.ofTarget(dml));
-  }
-
-  private void begin(boolean deferWrites, UniqueCheck uniqueCheck) {
+  private void begin(boolean multiPart, UniqueCheck uniqueCheck) {
     executor.setCteDmlExecutor(this);
-    if (deferWrites) {
-      transaction
-          .statementStack()
-          .deferWritesTo(transaction.tableModifier().beginMultiPartStatement(context, uniqueCheck));
+    if (multiPart) {
+      transaction.tableModifier().beginMultiPartStatement(context, uniqueCheck);
     } else {
       transaction.tableModifier().beginStatement(context, uniqueCheck);
     }
@@ -161,25 +134,34 @@ public final class DmlStatementRunner implements Executor.CteDmlExecutor {
       // progress.
       transaction.tableModifier().beginStatement(context);
       throw e;
+    } finally {
+      cteResults.values().forEach(SharedSpool::close);
     }
   }
 
   private void end() {
     for (BoundQuery.DmlCte cte : modifyingCtes.reversed()) {
-      rows(cte).close();
+      results(cte).drain();
     }
     transaction.tableModifier().endStatement(transaction.statementStack()::markRowsDone);
   }
 
   @Override
   public BatchSource rows(BoundQuery.DmlCte cte) {
-    SpooledRows rows = cteResults.get(cte);
-    if (rows == null) {
-      rows = new SpooledRows(cte.dml().returning().columns(), executor);
-      DmlRunner runner = new DmlRunner(transaction, executor, context, rows::add);
-      cteWrapper.accept(cte, () -> runner.run(cte.dml()));
-      cteResults.put(cte, rows);
+    SharedSpool rows = results(cte);
+    if (!executor.callOrder().rowByRow()) {
+      rows.drain();
     }
     return rows.read();
+  }
+
+  private SharedSpool results(BoundQuery.DmlCte cte) {
+    return cteResults.computeIfAbsent(
+        cte,
+        _ ->
+            new SharedSpool(
+                cteWrapper.apply(cte, new DmlRunner(cte.dml(), transaction, executor, context)),
+                BatchSources.types(cte.dml().returning().columns()),
+                executor.spillableMemory()));
   }
 }

@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.dml;
 
 import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -11,6 +12,7 @@ import io.halcyon.sql.engine.prepare.PreparedStatement;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.engine.transaction.TransactionFactory;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.execute.CallOrder;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.monitor.Counter;
@@ -46,8 +48,11 @@ public record MaterializeRunner(
         new DmlStatementRunner(transaction, executor, evaluation, as.modifyingCtes());
     return run(
         query,
-        autocommit && as.modifyingCtes().isEmpty(),
+        autocommit
+            && as.modifyingCtes().isEmpty()
+            && !transaction.snapshot().routines().mayWrite(UserCalls.in(query)),
         () -> dmlRunner.open(query),
+        executor.callOrder(),
         evaluation,
         rows -> materializer(evaluation).create(as.statement(), query.columns(), rows, evaluation));
   }
@@ -58,6 +63,7 @@ public record MaterializeRunner(
         view.query(),
         autocommit,
         () -> executor.open(view.query(), evaluation),
+        executor.callOrder(),
         evaluation,
         rows -> materializer(evaluation).refresh(view.statement(), view.view(), rows, evaluation));
   }
@@ -69,6 +75,7 @@ public record MaterializeRunner(
 
   private long load(int table, Supplier<@Nullable Batch> batches, EvaluationContext evaluation) {
     transaction.ddlLocks().serializer().lockLatestEdits();
+    transaction.statementStack().alters(id -> id == table, _ -> false);
     long count = 0;
     try (RowLoad load =
         RowLoad.materializing(transaction, transaction.engineStorage(), table, evaluation)) {
@@ -91,6 +98,7 @@ public record MaterializeRunner(
       BoundQuery query,
       boolean mayUseSeparateSnapshot,
       Supplier<BatchSource> openInTransaction,
+      CallOrder order,
       EvaluationContext evaluation,
       Function<Supplier<BatchSource>, Rows> storing) {
     transaction.catalog().beginDdl();
@@ -114,6 +122,7 @@ public record MaterializeRunner(
           .countIn(counters.database(transaction.snapshot().database().id()));
       Executor executor =
           snapshotReader.executor(snapshotReader.tables(), budget, new PlanCache(null), null);
+      executor.setCallOrder(order);
       EvaluationContext ofQuery = executor.context(evaluation.session(), parameters);
       return storing.apply(() -> executor.open(query, ofQuery));
     } finally {

@@ -4,21 +4,19 @@ import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.bound.BoundDml;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.RowChecks;
-import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.dml.RowAuthor;
 import io.halcyon.sql.table.dml.RowWriter;
 import io.halcyon.sql.table.dml.TableModifier;
 import io.halcyon.sql.table.dml.Triggers;
 import io.halcyon.sql.value.Batch;
-import io.halcyon.sql.value.BatchSource;
 import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
@@ -29,11 +27,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Runs one `MERGE`. Its writes are deferred until it ends, so the join of source and target can be
-/// read a batch at a time without seeing them.
+/// Runs one `MERGE`, for the rows of the join of its source and target.
 final class MergeRunner {
   private final EngineTransaction transaction;
-  private final Executor executor;
   private final EvaluationContext context;
   private final BoundDml.Merge merge;
   private final TableLayout layout;
@@ -49,14 +45,9 @@ final class MergeRunner {
       BoundDml.Merge.Action action,
       List<@Nullable CompiledExpression> values) {}
 
-  MergeRunner(
-      EngineTransaction transaction,
-      Executor executor,
-      EvaluationContext context,
-      BoundDml.Merge merge) {
+  MergeRunner(EngineTransaction transaction, EvaluationContext context, BoundDml.Merge merge) {
     this.transaction = transaction;
     this.seen = transaction.tableModifier().newKeySet();
-    this.executor = executor;
     this.context = context;
     this.merge = merge;
     this.layout = transaction.layout(merge.target().relation().id());
@@ -109,7 +100,7 @@ final class MergeRunner {
   }
 
   /// Fires the statement-level triggers, in PostgreSQL's order.
-  private void begin() {
+  void begin() {
     if (whens.stream().anyMatch(when -> when.action() instanceof BoundDml.Merge.Add)) {
       triggers().fireBeforeStatement(table(), Event.INSERT, Set.of());
     }
@@ -128,22 +119,8 @@ final class MergeRunner {
   }
 
   /// Returns how many rows were changed.
-  long run() {
-    begin();
-    RowAtATimeSource rowAtATime = new RowAtATimeSource(transaction, executor, context);
-    if (rowAtATime.isNeededBy(merge)) {
-      rowAtATime.forEach(merge, this::merge);
-      return count;
-    }
-    try (BatchSource rows = executor.open(merge.source(), context)) {
-      for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
-        merge(batch);
-      }
-    }
-    return count;
-  }
-
-  private void merge(Batch rows) {
+  long merge(Batch rows) {
+    count = 0;
     // The last column is the target row's stored value, which is NULL if no row matched.
     Vector stored = rows.columns().get(width - 1);
     boolean[] left = new boolean[rows.size()];
@@ -167,6 +144,7 @@ final class MergeRunner {
         act(when, rows.select(met, met.length));
       }
     }
+    return count;
   }
 
   /// Returns those of the chosen rows that satisfy a clause's condition.
@@ -239,9 +217,10 @@ final class MergeRunner {
 
   private Batch requireFirst(Batch own) {
     TableModifier tableModifier = transaction.tableModifier();
-    Batch plain = new Batch(own.size(), own.columns().subList(0, table().columns().size()));
-    for (byte[] key : tableModifier.keys(table(), IndexDescriptor.PRIMARY, plain)) {
-      if (key != null && (tableModifier.isModifiedByStatement(key) || !seen.add(key))) {
+    List<byte[]> keys = tableModifier.primaryKeys(table(), own);
+    List<RowAuthor> authors = tableModifier.authors(table(), keys);
+    for (int row = 0; row < keys.size(); row++) {
+      if (authors.get(row) == RowAuthor.STATEMENT || !seen.add(keys.get(row))) {
         throw new SqlError(
                 SqlState.CARDINALITY_VIOLATION, "MERGE command cannot affect row a second time")
             .withHint("Ensure that not more than one source row matches any one target row.");

@@ -12,7 +12,6 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableMove;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
-import io.halcyon.sql.engine.prepare.CommandVisibility;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -128,15 +127,23 @@ public final class RowLoad implements AutoCloseable {
   /// exclusion constraint.
   static @Nullable RowLoad ifEmpty(
       EngineTransaction transaction, TableDescriptor table, EvaluationContext context) {
+    RowLoad load = candidate(transaction, table, context);
+    // A load gives the table new storage, and a cursor's function may write to the table.
+    return load != null && transaction.materializeCursors()
+        ? candidate(transaction, table, context)
+        : load;
+  }
+
+  private static @Nullable RowLoad candidate(
+      EngineTransaction transaction, TableDescriptor table, EvaluationContext context) {
     Routines routines = transaction.snapshot().routines();
     if (table.partitioned()
         || (Lists.any(table.triggers(), TriggerDescriptor::enabled)
             && !transaction.tableModifier().isReplicaRole(context.session()))
         || Lists.any(table.indexes(), transaction.tableModifier().deferredConstraints()::isDeferred)
         || Lists.any(table.indexes(), IndexDescriptor::excludes)
-        || routines.mayWrite(UserCalls.in(transaction.layout(table.id()).defaults()))
-        || CommandVisibility.ofCalls(transaction.snapshot(), () -> routines.ofRowExpressions(table))
-            .seesEarlierRows()
+        || routines.dependOnOrder(UserCalls.in(transaction.layout(table.id()).defaults()))
+        || routines.dependOnOrder(routines.ofRowExpressions(table))
         || transaction.statementStack().isSnapshotPinned()) {
       return null;
     }

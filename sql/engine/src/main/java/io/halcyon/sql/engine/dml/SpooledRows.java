@@ -12,7 +12,6 @@ import io.halcyon.sql.value.BatchSource;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -90,14 +89,21 @@ final class SpooledRows implements AutoCloseable {
     return parts.size() == 1 ? parts.getFirst() : Batches.concat(parts, columns);
   }
 
-  /// Passes all rows to a consumer, and closes the spool.
-  void drain(Consumer<Batch> consumer) {
-    try (this;
-        BatchSource all = read()) {
-      for (Batch rows = all.next(); rows != null; rows = all.next()) {
-        consumer.accept(rows);
+  /// Returns all rows, for the last time: closing them closes the spool.
+  BatchSource consume() {
+    BatchSource all = read();
+    return new BatchSource() {
+      @Override
+      public @Nullable Batch next() {
+        return all.next();
       }
-    }
+
+      @Override
+      public void close() {
+        all.close();
+        spool.close();
+      }
+    };
   }
 
   @Override

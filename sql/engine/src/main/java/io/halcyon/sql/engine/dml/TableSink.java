@@ -15,7 +15,6 @@ import io.halcyon.sql.catalog.Routines;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.engine.prepare.CommandVisibility;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.Batches;
@@ -70,8 +69,7 @@ public final class TableSink implements RowSink {
     VolatileCalls calls = VolatileCalls.in(used);
     this.defaultsInRowOrder = calls.shareState(routines::usesSequences);
     this.rowByRow =
-        CommandVisibility.ofCalls(transaction.snapshot(), () -> UserCalls.in(used))
-                .seesEarlierRows()
+        routines.dependOnOrder(UserCalls.in(used))
             || (calls.mayAdvanceSequence()
                 && Lists.any(routines.betweenRows(table), routines::readsSequences));
 
@@ -214,7 +212,8 @@ public final class TableSink implements RowSink {
 
   private void write(TableDescriptor table, Batch rows, IntFunction<String> places) {
     int first = 0;
-    for (Batch portion : transaction.tableModifier().rows().writeBatches(table, rows)) {
+    for (Batch portion :
+        transaction.tableModifier().rows().writeBatches(table, rows, Event.INSERT)) {
       writePortion(table, portion, from(first, places));
       first += portion.size();
     }

@@ -17,7 +17,9 @@ import io.halcyon.sql.evaluate.Folding;
 import io.halcyon.sql.index.Implication;
 import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.dml.RowAuthor;
 import io.halcyon.sql.table.dml.RowWriter;
+import io.halcyon.sql.table.dml.TableModifier;
 import io.halcyon.sql.table.dml.Triggers;
 import io.halcyon.sql.table.dml.UniqueKeyLookup;
 import io.halcyon.sql.table.dml.WrittenRows;
@@ -35,6 +37,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -163,7 +166,7 @@ final class Upsert {
   /// @param changed receives the new values of the inserted and updated rows, with their row
   ///   versions
   void insert(Batch rows, Consumer<Batch> changed) {
-    for (Batch portion : writer().writeBatches(table, rows)) {
+    for (Batch portion : writer().writeBatches(table, rows, Event.INSERT, Event.UPDATE)) {
       Batch proposed = writer().propose(table, portion);
       // An invalid row is an error even if it conflicts and is not inserted.
       new PolicyChecks(checks.inserted(), context).accept(proposed);
@@ -213,6 +216,13 @@ final class Upsert {
       lookup.awaitDeletes(allKeys, entries);
     }
     lookup.requireNoCollision(arbiters, rows, allKeys, entries);
+    if (update != null) {
+      requireUnwritten(() ->
+          IntStream.range(0, allKeys.size())
+              .filter(i -> entries.get(i) != null)
+              .mapToObj(allKeys::get)
+              .toList());
+    }
     findConflicts(rows, arbiterKeys, entries.iterator(), conflicts, keyOf);
     // A published table writes its inserts and updates in the order of the proposed rows.
     boolean inOrder = update != null && transaction.tableModifier().changes().records(table);
@@ -260,7 +270,8 @@ final class Upsert {
       throw new SqlError(
           SqlState.SERIALIZATION_FAILURE, "could not serialize access due to concurrent delete");
     }
-    requireUnchanged(before);
+    // A row may have changed without its entry in the arbiter.
+    requireUnwritten(() -> transaction.tableModifier().primaryKeys(table, before));
     // Check before WHERE, which could reveal the rows' contents.
     new PolicyChecks(checks.updating(), context).accept(before);
     return before;
@@ -290,15 +301,12 @@ final class Upsert {
         .select(order, order.length);
   }
 
-  /// Another part of the statement may have changed a row without its entry in the arbiter.
-  private void requireUnchanged(Batch before) {
-    if (transaction.tableModifier().isMultiPart()) {
-      Batch own = new Batch(before.size(), before.columns().subList(0, table.columns().size()));
-      for (byte[] key : transaction.tableModifier().keys(table, IndexDescriptor.PRIMARY, own)) {
-        if (key != null && transaction.tableModifier().isModifiedByStatement(key)) {
-          throw affectedTwice();
-        }
-      }
+  /// Fails if the statement or one of its functions has written one of some existing keys.
+  private void requireUnwritten(Supplier<List<byte[]>> keys) {
+    TableModifier modifier = transaction.tableModifier();
+    if (modifier.mayHaveWritten(table)
+        && Lists.any(modifier.authors(table, keys.get()), each -> each != RowAuthor.EARLIER)) {
+      throw affectedTwice();
     }
   }
 
@@ -336,8 +344,7 @@ final class Upsert {
       for (byte[] key : keys.get(row)) {
         boolean stored = found.next() != null;
         boolean taken = seen.contains(key);
-        if (update != null
-            && (taken || (stored && transaction.tableModifier().isModifiedByStatement(key)))) {
+        if (update != null && taken) {
           throw affectedTwice();
         }
         conflicts[row] |= stored || taken;

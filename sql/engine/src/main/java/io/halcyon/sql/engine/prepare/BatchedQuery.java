@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.prepare;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.Subquery;
 import io.halcyon.sql.bound.BoundExpression.Subquery.SubqueryKind;
@@ -9,8 +10,10 @@ import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.CorrelationRewriter;
 import io.halcyon.sql.bound.OuterReferences;
 import io.halcyon.sql.bound.SortKey;
+import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.function.SampleFunctions;
 import io.halcyon.sql.plan.rule.DecorrelateByKeys;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
@@ -54,10 +57,24 @@ public final class BatchedQuery {
         || !(statement.bound() instanceof PreparedStatement.OfQuery(var query, _))) {
       return null;
     }
+    // A sample is drawn once for a statement, and each call must draw its own.
+    if (Lists.any(UserCalls.expressionsOf(query), BatchedQuery::drawsSample)) {
+      return null;
+    }
     BoundQuery batched = new BatchedQuery(parameters).forAllRows(query);
     return batched == null
         ? null
         : statement.bound(new PreparedStatement.OfQuery(batched, List.of()));
+  }
+
+  private static boolean drawsSample(BoundExpression node) {
+    return switch (node) {
+      case BoundExpression.Call call when call.function().equals(SampleFunctions.RANDOM_SEED) ->
+          true;
+      case Subquery subquery ->
+          Lists.any(UserCalls.expressionsOf(subquery.query()), BatchedQuery::drawsSample);
+      default -> BoundTrees.anyChild(node, BatchedQuery::drawsSample);
+    };
   }
 
   /// Returns whether single calls may avoid an error of the statement, or raise it for another row.

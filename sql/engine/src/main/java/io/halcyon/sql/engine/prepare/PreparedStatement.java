@@ -16,6 +16,7 @@ import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.UserCalls;
+import io.halcyon.sql.bound.VolatileCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CronObjects;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
@@ -28,6 +29,7 @@ import io.halcyon.sql.ddl.expression.ScannedRelations;
 import io.halcyon.sql.engine.lock.TableLockMode;
 import io.halcyon.sql.engine.transaction.StatementStack;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.execute.CallOrder;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.plan.optimizer.PlanCache;
 import io.halcyon.sql.type.SqlType;
@@ -71,6 +73,8 @@ public record PreparedStatement(
   private static final StatementProperty CALLS_WRITERS = new StatementProperty();
   private static final StatementProperty HIDES_TABLES = new StatementProperty();
   private static final StatementProperty CALLS_STABLE_READERS = new StatementProperty();
+  private static final StatementProperty CHANGES_SETTINGS = new StatementProperty();
+  private static final StatementProperty ROW_BY_ROW = new StatementProperty();
   private static final StatementProperty READS_ITS_WRITES = new StatementProperty();
 
   public PreparedStatement(
@@ -376,12 +380,14 @@ public record PreparedStatement(
   /// Tests the ids of the functions that each part of the statement calls, including `BEFORE` row
   /// triggers.
   private boolean calls(Predicate<Collection<Integer>> test) {
+    return callsItself(test)
+        || anyPart(_ -> false, dml -> test.test(DmlTargets.betweenRows(catalog, dml)));
+  }
+
+  private boolean callsItself(Predicate<Collection<Integer>> test) {
     return anyPart(
         query -> test.test(UserCalls.in(query)),
-        dml ->
-            test.test(UserCalls.in(dml.source()))
-                || test.test(UserCalls.in(dml.computed()))
-                || test.test(CommandVisibility.triggers(catalog, dml)));
+        dml -> test.test(UserCalls.in(dml.source())) || test.test(UserCalls.in(dml.computed())));
   }
 
   /// Tests the ids of the functions in the triggers, checks and generated columns of each table
@@ -408,6 +414,8 @@ public record PreparedStatement(
       case OfQuery(var query, var changes) -> ofQuery.test(query) || Lists.any(changes, ofWith);
       case OfDml(var dml, var modifyingCtes) ->
           ofChange.test(dml) || Lists.any(modifyingCtes, ofWith);
+      case OfTableAs(_, var query, var changes) ->
+          ofQuery.test(query) || Lists.any(changes, ofWith);
       case OfExplain(var explained, _) -> explained.anyPart(ofQuery, ofChange);
       default -> false;
     };
@@ -439,7 +447,8 @@ public record PreparedStatement(
       case OfDml _, OfDdl(DataStatement.Truncate _), OfDdl(TableStatement.AlterTable _) ->
           Reach.WRITES;
       case OfExplain(var explained, _) -> explained.allowedAccess();
-      case OfTableAs _, OfRefresh _ -> Reach.READS;
+      case OfTableAs as -> as.statement().materializedView() ? Reach.READS : Reach.WRITES;
+      case OfRefresh _ -> Reach.READS;
       case OfLock _, OfDdl _, OfJob _, OfAnalyze _ -> Reach.NONE;
     };
   }
@@ -503,29 +512,60 @@ public record PreparedStatement(
         && modifiesRows()
         && has(
             READS_ITS_WRITES,
-            () -> calls(this::anySeesEarlierRows) || fires(this::anySeesEarlierRows));
+            () ->
+                calls(catalog.routines()::dependOnOrder)
+                    || fires(catalog.routines()::dependOnOrder));
   }
 
   /// Returns whether it calls a non-volatile function that reads tables.
   public boolean callsStableReaders() {
     return !catalog.routines().isEmpty()
-        && has(
-            CALLS_STABLE_READERS,
-            () -> calls(ids -> CommandVisibility.ofCalls(catalog, () -> ids).seesNoRows()));
+        && has(CALLS_STABLE_READERS, () -> calls(this::anyIsStableReader));
   }
 
-  private boolean anySeesEarlierRows(Collection<Integer> functions) {
-    return CommandVisibility.ofCalls(catalog, () -> functions).seesEarlierRows();
+  private boolean anyIsStableReader(Collection<Integer> functions) {
+    return functions.stream()
+        .map(catalog.routines()::of)
+        .anyMatch(each ->
+            each.reach() != Reach.NONE
+                && each.descriptor().volatility() != Function.Volatility.VOLATILE);
+  }
+
+  /// Returns how far the order of the statement's calls can be observed.
+  public CallOrder callOrder() {
+    boolean changesSettings = has(CHANGES_SETTINGS, this::changesSettings);
+    if (catalog.routines().isEmpty() && !changesSettings) {
+      return CallOrder.ANY;
+    }
+    return new CallOrder(
+        catalog.routines(),
+        changesSettings || has(ROW_BY_ROW, this::mustAlternateCalls),
+        changesSettings);
+  }
+
+  private boolean changesSettings() {
+    return anyPart(
+            query -> plans.volatileCalls(query).callsSetConfig(),
+            dml ->
+                plans.volatileCalls(dml.source()).callsSetConfig()
+                    || VolatileCalls.in(dml.computed()).callsSetConfig())
+        || (!catalog.routines().isEmpty() && callsItself(catalog.routines()::mayChangeSettings));
+  }
+
+  /// The triggers of a single operation alternate with its writes anyway.
+  private boolean mustAlternateCalls() {
+    Routines routines = catalog.routines();
+    if (!anyPart(_ -> false, _ -> true)) {
+      return calls(routines::mayWrite);
+    }
+    return (bound instanceof OfDml(_, var ctes) && ctes.isEmpty())
+        ? callsItself(routines::dependOnOrder)
+        : calls(routines::dependOnOrder) || changesViews();
   }
 
   /// Checks that this statement may run inside the running functions.
   public void requireAllowedIn(StatementStack stack) {
-    if (stack.isEmpty()) {
-      return;
-    }
-    stack.requireNoDeferredWrites(
-        tables -> scans(scan -> tables.contains((int) scan.relation().id())));
-    if (!isQuery()) {
+    if (!stack.isEmpty() && !isQuery()) {
       stack.requireChangeAllowed(modifiesRows());
     }
   }

@@ -44,6 +44,18 @@ final class AttachedStatement {
     catalog = () -> transaction.view(context.alongCurrentPath());
   }
 
+  /// Returns what attaches the current statement again, within the same transaction.
+  Runnable saved() {
+    SessionServices ownSession = session;
+    Supplier<@Nullable CatalogView> ownCatalog = catalog;
+    PrivilegeChecker ownPrivileges = privileges;
+    return () -> {
+      session = ownSession;
+      catalog = ownCatalog;
+      privileges = ownPrivileges;
+    };
+  }
+
   void attachJob(SessionContext submitter, Supplier<CatalogSnapshot> jobCatalog) {
     privileges = PrivilegeChecker.of(jobCatalog.get(), submitter);
     session = submitter.services();

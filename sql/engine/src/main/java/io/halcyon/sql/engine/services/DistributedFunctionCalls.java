@@ -9,7 +9,6 @@ import io.halcyon.sql.context.FunctionCalls;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.TriggerContext;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
-import io.halcyon.sql.engine.transaction.StatementStack;
 import io.halcyon.sql.settings.FixedSettings;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
@@ -70,16 +69,7 @@ record DistributedFunctionCalls(AttachedStatement statement, DistributedSessionS
               try {
                 Object result =
                     routine.reach() == Reach.WRITES
-                        ? transaction
-                            .tableModifier()
-                            .<@Nullable Object>runNested(
-                                table ->
-                                    frame
-                                        .halloweenProtection()
-                                        .beforeWrite(
-                                            table,
-                                            work -> runInStatement(frame, transaction, work)),
-                                body)
+                        ? transaction.tableModifier().<@Nullable Object>runNested(body)
                         : body.get();
                 transaction.catalogCheck().verifyIfUnconfirmed();
                 return result;
@@ -116,18 +106,6 @@ record DistributedFunctionCalls(AttachedStatement statement, DistributedSessionS
                 var _ = services.reattachTo(frame.callContext(), transaction);
               }
             });
-  }
-
-  /// Runs a statement's work with its own privileges while a function that it called is running.
-  private void runInStatement(
-      StatementStack.StatementFrame caller, EngineTransaction transaction, Runnable work) {
-    SessionContext inner = transaction.statementStack().innermost().callContext();
-    try {
-      var _ = services.reattachTo(caller.context(), transaction);
-      transaction.statementStack().resume(caller, work);
-    } finally {
-      var _ = services.reattachTo(inner, transaction);
-    }
   }
 
   @Override

@@ -4,7 +4,7 @@ import io.halcyon.sql.context.RoleSwitch;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
-import io.halcyon.sql.engine.transaction.StatementStack;
+import io.halcyon.sql.engine.transaction.StatementFrame;
 import java.util.Objects;
 import java.util.function.Function;
 
@@ -17,7 +17,7 @@ record DistributedRoleSwitch(AttachedStatement statement, DistributedSessionServ
   @Override
   public <R> R runAs(String role, SessionContext context, Function<SessionContext, R> work) {
     EngineTransaction transaction = Objects.requireNonNull(statement.transaction());
-    StatementStack.StatementFrame frame = transaction.statementStack().innermost();
+    StatementFrame frame = transaction.statementStack().innermost();
     try {
       return statement
           .session()

@@ -166,6 +166,16 @@ public final class DistributedSessionServices implements SessionServices, Waitin
     return attachTo(session, transaction, statement.onSnapshot());
   }
 
+  /// Runs other statements in the middle of the attached one.
+  public boolean keepingAttachment(BooleanSupplier others) {
+    Runnable reattach = statement.saved();
+    try {
+      return others.getAsBoolean();
+    } finally {
+      reattach.run();
+    }
+  }
+
   /// Attaches these services to a job, which has no session of its own.
   ///
   /// @param jobCatalog supplies the catalog in which names are resolved

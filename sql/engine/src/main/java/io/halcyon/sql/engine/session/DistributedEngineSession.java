@@ -4,7 +4,6 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.auth.audit.SessionAudit;
 import io.halcyon.sql.bound.BoundDml;
-import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.SessionContext;
@@ -23,9 +22,8 @@ import io.halcyon.sql.engine.schemachange.Jobs;
 import io.halcyon.sql.engine.services.DistributedSessionServices;
 import io.halcyon.sql.engine.subscription.Sources;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
-import io.halcyon.sql.engine.transaction.HalloweenProtection;
 import io.halcyon.sql.engine.transaction.ModificationCounts;
-import io.halcyon.sql.engine.transaction.StatementStack;
+import io.halcyon.sql.engine.transaction.StatementFrame;
 import io.halcyon.sql.engine.transaction.TemporaryTables;
 import io.halcyon.sql.engine.transaction.TransactionFactory;
 import io.halcyon.sql.error.SqlError;
@@ -69,6 +67,7 @@ public final class DistributedEngineSession implements EngineSession {
   private final BlindWritePlanner blindWrites;
   private final StatementScope scope;
   private final OpenStatements openStatements = new OpenStatements();
+  private final BooleanSupplier cursors = this::materializeCursors;
   private final StatementBinding binding;
   private final DdlRunner ddl;
   private final StatementDispatcher dispatcher;
@@ -106,7 +105,7 @@ public final class DistributedEngineSession implements EngineSession {
     this.blindWrites = new BlindWritePlanner(storage);
     this.scope =
         new StatementScope(current, services, new FailureHandler(current, services, blindWrites));
-    this.binding = new StatementBinding(current, scope, openStatements);
+    this.binding = new StatementBinding(current, scope);
     this.ddl = new DdlRunner(backfills, jobs, sources, database, current);
     this.dispatcher =
         new StatementDispatcher(
@@ -396,18 +395,16 @@ public final class DistributedEngineSession implements EngineSession {
             : options);
   }
 
-  /// Gives a statement its snapshot and catalog, once the open results no longer need theirs.
+  /// Gives a statement its snapshot and catalog.
   private void beginStatement(
       PreparedStatement given, EngineTransaction transaction, SessionContext context) {
     given.requireAllowedIn(transaction.statementStack());
     if (!given.isQuery() && !given.modifiesRows()) {
+      var _ = openStatements.materializeAll();
       transaction.pendingInserts().flush();
     }
     if (!given.onlyReads()) {
       context.services().inputs().onWrite();
-    }
-    if (transaction.hasSnapshotPerStatement() || !given.onlyReads()) {
-      openStatements.materializeAll();
     }
     transaction.beginStatement();
   }
@@ -468,10 +465,17 @@ public final class DistributedEngineSession implements EngineSession {
         request.executions() == 1
             ? statement
             : BatchedInserts.combined(statement, request.executions());
+    transaction.setCursors(cursors);
     return openStatements.open(
         budget,
         usesTables,
+        !statement.onlyReads(),
         () -> dispatcher.run(execution, all, request.parameters(), budget, request.context()));
+  }
+
+  /// See {@link EngineTransaction#materializeCursors}. The running statement keeps its services.
+  private boolean materializeCursors() {
+    return !openStatements.isEmpty() && services.keepingAttachment(openStatements::materializeAll);
   }
 
   /// Returns whether a client's autocommit query only computes values, like `SELECT now()`.
@@ -508,7 +512,6 @@ public final class DistributedEngineSession implements EngineSession {
     return scope.call(() -> {
       EngineTransaction transaction = current.getOrBegin();
       transaction.markUsed();
-      openStatements.materializeAll();
       transaction.beginStatement();
       transaction.lockRowsEagerly();
       scope.restoreContext(sessionContext);
@@ -518,13 +521,12 @@ public final class DistributedEngineSession implements EngineSession {
         // The catalog changed, so the name may now resolve to another table.
       }
       SessionContext context = scope.withServices(sessionContext, transaction);
-      StatementStack.StatementFrame copy =
-          new StatementStack.StatementFrame(
-              true, Reach.WRITES, sessionContext, new HalloweenProtection(MemoryBudget.alone(0)));
+      StatementFrame copy = new StatementFrame(sessionContext);
+      transaction.statementStack().open(copy);
       RowSink sink =
           transaction
               .statementStack()
-              .run(copy, () -> TableSink.open(transaction, table, columns, context));
+              .resume(copy, () -> TableSink.open(transaction, table, columns, context));
       return new ScopedSink(scope, transaction.statementStack(), copy, sink);
     });
   }
@@ -558,7 +560,7 @@ public final class DistributedEngineSession implements EngineSession {
         EngineTransaction transaction = current.getOrBegin();
         // The next statement would otherwise replace the attempt, and so undo this.
         transaction.markUsed();
-        openStatements.materializeAll();
+        var _ = openStatements.materializeAll();
         TemporaryTables.dropAll(transaction);
       });
     }

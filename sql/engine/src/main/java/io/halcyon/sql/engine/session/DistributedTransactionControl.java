@@ -91,11 +91,12 @@ record DistributedTransactionControl(
   }
 
   private void commit(EngineTransaction transaction, Supplier<SessionContext> sessionContext) {
+    // Their functions may write, and so add deferred checks.
+    openStatements.beforeCommit();
     if (transaction.anyDeferred()) {
       checks(transaction, sessionContext.get()).checkAllDeferred();
     }
     transaction.pendingInserts().flush();
-    openStatements.beforeCommit();
     temporary.beforeCommit(transaction);
     notifications().beforeCommit(transaction.storage(), transaction.mode().readOnly());
     long at = commitUnderAdvisoryLocks(transaction);
@@ -218,9 +219,6 @@ record DistributedTransactionControl(
 
   private ConstraintChecks checks(EngineTransaction transaction, SessionContext sessionContext) {
     transaction.markUsed();
-    if (transaction.tableModifier().deferredConstraints().hasPending()) {
-      openStatements.materializeAll();
-    }
     return new ConstraintChecks(
         transaction, sessionContext, scope.withServices(sessionContext, transaction));
   }

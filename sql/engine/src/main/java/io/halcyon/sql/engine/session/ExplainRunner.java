@@ -114,9 +114,12 @@ final class ExplainRunner {
             executor,
             context,
             modifyingCtes,
-            (changed, execution) -> timed(changed.dml(), execution));
+            (changed, rows) -> timed(changed.dml(), rows));
     if (dml != null) {
-      timed(dml, () -> statement.run(dml, false).close());
+      long begun = clock.monotonicNanos();
+      profile(dml).asked();
+      statement.run(dml, false).close();
+      profile(dml).gave(0, clock.monotonicNanos() - begun);
       return;
     }
     try (BatchSource rows = statement.open(query)) {
@@ -126,11 +129,22 @@ final class ExplainRunner {
     }
   }
 
-  private void timed(BoundDml dml, Runnable execution) {
-    long begun = clock.monotonicNanos();
+  private BatchSource timed(BoundDml dml, BatchSource rows) {
     profile(dml).asked();
-    execution.run();
-    profile(dml).gave(0, clock.monotonicNanos() - begun);
+    return new BatchSource() {
+      @Override
+      public @Nullable Batch next() {
+        long begun = clock.monotonicNanos();
+        Batch batch = rows.next();
+        profile(dml).gave(0, clock.monotonicNanos() - begun);
+        return batch;
+      }
+
+      @Override
+      public void close() {
+        rows.close();
+      }
+    };
   }
 
   private OperatorProfile profile(BoundDml dml) {

@@ -11,14 +11,13 @@ import org.jspecify.annotations.Nullable;
 /// A session's statements with open results: cursors and portals.
 ///
 /// As in PostgreSQL, they show the data as of their opening, and end with the transaction or
-/// savepoint in which they were opened. But a transaction's reads see all its writes, and under
-/// READ COMMITTED its latest snapshot. So before either changes, the results that read tables are
-/// materialized ({@link PortalRows}).
+/// savepoint in which they were opened. They keep their command and their snapshot, but not their
+/// catalog, so they are materialized before that changes ({@link PortalRows}).
 ///
 /// Owned by the session's thread.
 final class OpenStatements {
   /// @param number the statement's sequence number in the session
-  private record Open(PortalRows rows, long number, boolean readsTables) {}
+  private record Open(PortalRows rows, long number, boolean readsTables, boolean writes) {}
 
   // The open results of the current transaction. `WITH HOLD` cursors own their results after the
   // commit.
@@ -27,14 +26,16 @@ final class OpenStatements {
   private long opened;
 
   /// Runs a statement with its own memory budget, which is held until its rows are closed.
-  Rows open(MemoryBudget budget, boolean readsTables, Supplier<Rows> statement) {
+  ///
+  /// @param writes whether reading its rows may write
+  Rows open(MemoryBudget budget, boolean readsTables, boolean writes, Supplier<Rows> statement) {
     if (!open.isEmpty()) {
       budget.countPages();
     }
     PortalRows rows = null;
     try {
       rows = new PortalRows(statement.get(), budget, this::onClosed);
-      open.add(new Open(rows, opened++, readsTables));
+      open.add(new Open(rows, opened++, readsTables, writes));
       return rows;
     } finally {
       if (rows == null) {
@@ -47,14 +48,24 @@ final class OpenStatements {
     open.removeIf(each -> each.rows() == rows);
   }
 
-  /// Materializes the results that read tables. Call it before the transaction's view of the data
-  /// changes.
-  void materializeAll() {
+  /// Materializes the results that read tables, and returns whether it has read any.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError if one that writes fails, and so leaves partial writes
+  boolean materializeAll() {
+    boolean any = false;
     for (Open each : List.copyOf(open)) {
-      if (each.readsTables()) {
-        each.rows().materializeReads();
+      if (each.readsTables() && each.rows().materializeReads()) {
+        any = true;
+        if (each.writes()) {
+          each.rows().requireComplete();
+        }
       }
     }
+    return any;
+  }
+
+  boolean isEmpty() {
+    return open.isEmpty();
   }
 
   void savepoint(String name) {

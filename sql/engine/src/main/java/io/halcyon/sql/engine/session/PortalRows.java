@@ -44,10 +44,10 @@ final class PortalRows implements Rows {
   }
 
   /// Like {@link #materialize}, but the rows of a locking query are still locked only when they are
-  /// fetched.
-  void materializeReads() {
-    if (materialized || reading) {
-      return;
+  /// fetched. Returns false if there was nothing to do.
+  boolean materializeReads() {
+    if (materialized || reading || closed) {
+      return false;
     }
     boolean detached;
     reading = true;
@@ -56,13 +56,14 @@ final class PortalRows implements Rows {
     } catch (SqlError e) {
       failure = e;
       materialized = true;
-      return;
+      return true;
     } finally {
       reading = false;
     }
     if (!detached) {
       materialize();
     }
+    return true;
   }
 
   /// Reads and buffers all remaining rows. An error is saved and thrown when the reader reaches it.

@@ -176,13 +176,13 @@ final class SandboxedExecutor implements StatementExecutor {
         .open(
             budget,
             false,
+            false,
             () ->
-                new QueryRows(
-                    query.columns(),
-                    executor.open(
-                        query,
-                        executor.context(
-                            withServices(sessionContext), Arrays.asList(parameters)))));
+                QueryRows.open(
+                    query,
+                    executor,
+                    executor.context(withServices(sessionContext), Arrays.asList(parameters)),
+                    false));
   }
 
   @Override

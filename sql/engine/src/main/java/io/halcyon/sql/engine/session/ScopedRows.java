@@ -3,7 +3,7 @@ package io.halcyon.sql.engine.session;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
-import io.halcyon.sql.engine.transaction.StatementStack;
+import io.halcyon.sql.engine.transaction.StatementFrame;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.value.Batch;
 import java.util.List;
@@ -12,10 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Rows that are read in their statement's context and {@link StatementScope}.
 record ScopedRows(
-    StatementScope scope,
-    EngineTransaction transaction,
-    StatementStack.StatementFrame statement,
-    Rows rows)
+    StatementScope scope, EngineTransaction transaction, StatementFrame statement, Rows rows)
     implements Rows {
   @Override
   public List<OutputColumn> columns() {
@@ -32,18 +29,25 @@ record ScopedRows(
 
   @Override
   public @Nullable Batch next(long wanted) {
-    return inStatementContext(() -> new Next(rows.next(wanted))).batch();
+    if (statement.command() == 0) {
+      return null;
+    }
+    Batch batch = inStatementContext(() -> new Next(rows.next(wanted))).batch();
+    if (batch == null) {
+      transaction.statementStack().close(statement);
+    }
+    return batch;
   }
 
   @Override
   public boolean detachFromTables() {
-    return inStatementContext(rows::detachFromTables);
+    return statement.command() != 0 && inStatementContext(rows::detachFromTables);
   }
 
   private <T> T inStatementContext(Supplier<T> work) {
     return scope.call(() -> {
       scope.restoreContext(statement.context());
-      return transaction.statementStack().run(statement, work);
+      return transaction.statementStack().resume(statement, work);
     });
   }
 
@@ -54,6 +58,7 @@ record ScopedRows(
 
   @Override
   public void close() {
+    transaction.statementStack().close(statement);
     rows.close();
   }
 
@@ -63,5 +68,22 @@ record ScopedRows(
     if (transaction.hasSnapshotPerStatement() || transaction.storage().readTimestamp() == 0) {
       var _ = scope.call(() -> CatalogStore.peekVersion(transaction.storage()));
     }
+  }
+
+  /// Returns the transaction's snapshot, and takes it unless that has happened.
+  StatementFrame.KeptSnapshot currentSnapshot() {
+    // A snapshot that has only served cached rows is negative.
+    long timestamp = snapshotTimestamp();
+    if (timestamp <= 0) {
+      var _ = CatalogStore.peekVersion(transaction.storage());
+      timestamp = snapshotTimestamp();
+    }
+    return new StatementFrame.KeptSnapshot(timestamp, transaction.catalog().isLatest());
+  }
+
+  private long snapshotTimestamp() {
+    long timestamp = transaction.storage().swapSnapshot(0);
+    var _ = transaction.storage().swapSnapshot(timestamp);
+    return timestamp;
   }
 }

@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.session;
 
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.engine.transaction.StatementFrame;
 import io.halcyon.sql.engine.transaction.StatementStack;
 import io.halcyon.sql.statement.RowSink;
 import io.halcyon.sql.value.Batch;
@@ -10,10 +11,7 @@ import java.util.function.Supplier;
 
 /// A row sink that is written in its statement's frame and {@link StatementScope}.
 record ScopedSink(
-    StatementScope scope,
-    StatementStack statementStack,
-    StatementStack.StatementFrame statement,
-    RowSink sink)
+    StatementScope scope, StatementStack statementStack, StatementFrame statement, RowSink sink)
     implements RowSink {
   @Override
   public List<OutputColumn> columns() {
@@ -31,10 +29,14 @@ record ScopedSink(
 
   @Override
   public long finish() {
-    return inStatement(sink::finish);
+    try {
+      return inStatement(sink::finish);
+    } finally {
+      statementStack.close(statement);
+    }
   }
 
   private <T> T inStatement(Supplier<T> work) {
-    return scope.call(() -> statementStack.run(statement, work));
+    return scope.call(() -> statementStack.resume(statement, work));
   }
 }

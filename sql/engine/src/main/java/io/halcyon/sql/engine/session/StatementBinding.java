@@ -18,13 +18,10 @@ import java.util.function.Function;
 final class StatementBinding {
   private final CurrentTransaction current;
   private final StatementScope scope;
-  private final OpenStatements openStatements;
 
-  StatementBinding(
-      CurrentTransaction current, StatementScope scope, OpenStatements openStatements) {
+  StatementBinding(CurrentTransaction current, StatementScope scope) {
     this.current = current;
     this.scope = scope;
-    this.openStatements = openStatements;
   }
 
   StatementPreparer preparer(
@@ -59,7 +56,7 @@ final class StatementBinding {
 
   private void finishReadsBeforeMove(EngineTransaction transaction) {
     if (transaction.mayFollowMove()) {
-      openStatements.materializeAll();
+      transaction.statementStack().snapshots().saveForCursors();
       transaction.finishReads();
     }
   }
@@ -105,7 +102,6 @@ final class StatementBinding {
   /// Binding may read the catalog, which must not count as a read of the previous statement.
   private void endPendingSnapshot(EngineTransaction transaction) {
     if (transaction.hasPendingStatementSnapshot()) {
-      openStatements.materializeAll();
       transaction.storage().newSnapshot();
     }
   }
@@ -151,9 +147,7 @@ final class StatementBinding {
     try {
       return lookup.apply(transaction);
     } catch (SqlError e) {
-      if (transaction.hasSnapshotPerStatement()) {
-        openStatements.materializeAll();
-      }
+      transaction.statementStack().snapshots().saveForCursors();
       finishReadsBeforeMove(transaction);
       endPendingSnapshot(transaction);
       if (!transaction.catalog().refresh()) {

@@ -17,12 +17,13 @@ import io.halcyon.sql.engine.prepare.SimpleExpression;
 import io.halcyon.sql.engine.prepare.StatementPreparer;
 import io.halcyon.sql.engine.schemachange.JobControl;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
-import io.halcyon.sql.engine.transaction.HalloweenProtection;
-import io.halcyon.sql.engine.transaction.StatementStack.StatementFrame;
+import io.halcyon.sql.engine.transaction.StatementFrame;
+import io.halcyon.sql.engine.transaction.StatementStack;
 import io.halcyon.sql.engine.transaction.TransactionFactory;
 import io.halcyon.sql.engine.transaction.WriteAccess;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.execute.CallOrder;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.monitor.LocalStatistics;
@@ -145,7 +146,6 @@ record StatementDispatcher(
             usesTables,
             allowed,
             sessionContext,
-            new HalloweenProtection(budget),
             execution.options().isImplicit() && statement.isQuery() && allowed != Reach.WRITES,
             () ->
                 !execution.options().isAutocommit()
@@ -168,16 +168,32 @@ record StatementDispatcher(
       // The body may read from no shard, but must still be the current definition.
       transaction.catalogCheck().verifyIfUnconfirmed();
     }
-    Supplier<Rows> work =
-        () ->
-            transaction
-                .statementStack()
-                .run(frame, () -> runByKind(execution, statement, parameters, budget, frame));
+    Supplier<Rows> work = () -> open(execution, statement, parameters, budget, frame);
     return transaction.hasSnapshotPerStatement()
             && statement.modifiesRows()
             && (statement.locksRows() || statement.callsWriters())
         ? transaction.tables().locks().lockingAllRows(work)
         : work.get();
+  }
+
+  /// Starts a statement, which ends at once unless its rows are read later.
+  private Rows open(
+      Execution execution,
+      PreparedStatement statement,
+      @Nullable Object[] parameters,
+      MemoryBudget budget,
+      StatementFrame frame) {
+    StatementStack stack = execution.transaction().statementStack();
+    stack.open(frame);
+    Rows rows = null;
+    try {
+      rows = stack.resume(frame, () -> runByKind(execution, statement, parameters, budget, frame));
+      return rows;
+    } finally {
+      if (!(rows instanceof ScopedRows)) {
+        stack.close(frame);
+      }
+    }
   }
 
   private Rows runByKind(
@@ -198,13 +214,10 @@ record StatementDispatcher(
         statement.bound() instanceof PreparedStatement.OfExplain
             ? new ExecutionProfile(clock::monotonicNanos)
             : null;
-    boolean needsHalloweenProtection =
-        frame.allowed() == Reach.WRITES && !transaction.snapshot().routines().isEmpty();
-    Tables tables =
-        needsHalloweenProtection
-            ? frame.halloweenProtection().track(transaction.tables())
-            : transaction.tables();
+    CallOrder calls = statement.callOrder();
+    Tables tables = transaction.tables().asOf(frame.command(), calls);
     Executor executor = transaction.executor(tables, budget, statement.plans(), profile);
+    executor.setCallOrder(calls);
     executor.optimizer().beginExecution(context, parameters.length > 0);
     List<@Nullable Object> values = new ArrayList<>();
     for (Object parameter : parameters) {
@@ -217,12 +230,18 @@ record StatementDispatcher(
         WriteAccess.require(transaction, statement.statement());
         yield new DmlStatementRunner(transaction, executor, evaluation, modifyingCtes).run(query);
       }
-      case PreparedStatement.OfQuery(var query, _) when frame.allowed() == Reach.WRITES ->
+      case PreparedStatement.OfQuery(var query, _) when !statement.isQueryOrDml() ->
           Outcome.selected(statement.columns(), executor.all(query, evaluation));
       case PreparedStatement.OfQuery(var query, _) -> {
-        executor.locks().setResultQuery(query);
-        QueryRows rows = new QueryRows(statement.columns(), executor.open(query, evaluation));
-        yield new ScopedRows(scope, transaction, frame, new LockingRows(rows, executor.locks()));
+        // A cursor reads the settings and the role with which it is first fetched.
+        boolean lazy = !execution.options().isImplicit() && !statement.locksRows();
+        ScopedRows rows =
+            new ScopedRows(
+                scope, transaction, frame, QueryRows.open(query, executor, evaluation, lazy));
+        if (transaction.hasSnapshotPerStatement() && !statement.isTableless()) {
+          transaction.statementStack().snapshots().addCursor(frame, rows::currentSnapshot);
+        }
+        yield rows;
       }
       case PreparedStatement.OfDml(var dml, var modifyingCtes) -> {
         WriteAccess.require(transaction, statement.statement());

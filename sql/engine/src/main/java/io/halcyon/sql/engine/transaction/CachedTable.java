@@ -5,6 +5,7 @@ import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.storage.Commands;
 import io.halcyon.sql.storage.KeyWrites;
 import io.halcyon.sql.storage.RowLocks;
 import io.halcyon.sql.storage.ShardScan;
@@ -118,6 +119,16 @@ final class CachedTable implements TableStorage {
   @Override
   public boolean hasWritten(byte[] key) {
     return shards.hasWritten(key);
+  }
+
+  @Override
+  public long[] commandsOf(List<byte[]> keys) {
+    return shards.commandsOf(keys);
+  }
+
+  @Override
+  public Commands commands() {
+    return shards.commands();
   }
 
   /// A writer of the table waits for the transactions among its writers, and their commits validate

@@ -2,12 +2,11 @@ package io.halcyon.sql.engine.transaction;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.key.StoredKey;
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.storage.Commands;
 import io.halcyon.sql.storage.DiskMap;
 import io.halcyon.sql.storage.ReadObserver;
 import io.halcyon.sql.storage.ShardScan;
@@ -16,10 +15,8 @@ import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.Traffic;
 import io.halcyon.sql.storage.WritePage;
 import io.halcyon.sql.table.write.PendingInserts;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -37,13 +34,14 @@ final class CheckedStorage implements StorageTransaction {
   private final @Nullable StorageTransaction writable;
   private final SchemaBoundTransaction schema;
   private final CachedReads cachedReads;
-  private final PendingInserts pending = new PendingInserts(this);
+  private final PendingInserts pending;
 
   CheckedStorage(StorageSnapshot inner, SchemaBoundTransaction schema) {
     this.inner = inner;
     this.writable = inner instanceof StorageTransaction full ? full : null;
     this.schema = schema;
     this.cachedReads = schema.cachedReads();
+    this.pending = new PendingInserts(this, schema.commands());
   }
 
   PendingInserts pendingInserts() {
@@ -58,31 +56,6 @@ final class CheckedStorage implements StorageTransaction {
     }
   }
 
-  private void beforeRead(List<byte[]> keys) {
-    pending.beforeRead(keys);
-    schema
-        .statementStack()
-        .requireNoLaterWrites(
-            written -> Lists.any(keys, key -> isIn(written, key) && hasWritten(key)));
-  }
-
-  private void beforeRead(KeyRange range) {
-    pending.beforeRead(range);
-    schema
-        .statementStack()
-        .requireNoLaterWrites(written ->
-            isIn(written, range.start())
-                && (range.end() == null
-                    ? hasWritten(range.start())
-                    : !writesIn(range, 1, Long.MAX_VALUE).writes().isEmpty()));
-  }
-
-  private static boolean isIn(Set<Integer> storages, byte[] key) {
-    return key.length >= StoredKey.SQL_PREFIX_BYTES
-        && key[0] == StoredKey.SQL
-        && storages.contains(ByteBuffer.wrap(key).getInt(1));
-  }
-
   private StorageTransaction writer() {
     if (writable == null) {
       throw new HalcyonException(new Failure.Invalid("the transaction is read-only"));
@@ -93,8 +66,9 @@ final class CheckedStorage implements StorageTransaction {
   @Override
   public void newSnapshot() {
     if (schema.statementStack().isSnapshotPinned()) {
-      schema.statementStack().newFunctionSnapshot();
+      schema.statementStack().snapshots().renewForFunction();
     } else {
+      schema.statementStack().snapshots().saveForCursors();
       cachedReads.newSnapshot();
     }
   }
@@ -114,19 +88,19 @@ final class CheckedStorage implements StorageTransaction {
 
   @Override
   public List<byte @Nullable []> get(List<byte[]> keys) {
-    beforeRead(keys);
+    pending.beforeRead(keys);
     return read(() -> inner.get(keys));
   }
 
   @Override
   public List<byte @Nullable []> getEntries(List<byte[]> keys, RowHint rows) {
-    beforeRead(keys);
+    pending.beforeRead(keys);
     return read(() -> inner.getEntries(keys, rows));
   }
 
   @Override
   public byte @Nullable [] getValidated(byte[] key) {
-    beforeRead(List.of(key));
+    pending.beforeRead(List.of(key));
     byte @Nullable [] value = inner.getValidated(key);
     schema.checkCatalogAfterRead();
     return value;
@@ -134,20 +108,20 @@ final class CheckedStorage implements StorageTransaction {
 
   @Override
   public List<byte @Nullable []> peek(List<byte[]> keys) {
-    beforeRead(keys);
+    pending.beforeRead(keys);
     return read(() -> inner.peek(keys));
   }
 
   @Override
   public ScanPage scan(ScanRequest request) {
-    beforeRead(request.range());
+    pending.beforeRead(request.range());
     schema.onScan(request.start());
     return read(() -> inner.scan(request));
   }
 
   @Override
   public List<RangePart> scanAll(RangesRequest request) {
-    request.ranges().forEach(this::beforeRead);
+    request.ranges().forEach(pending::beforeRead);
     request.ranges().forEach(range -> schema.onScan(range.start()));
     return read(() -> inner.scanAll(request));
   }
@@ -155,7 +129,7 @@ final class CheckedStorage implements StorageTransaction {
   @Override
   public ShardScan scanAtShards(
       List<KeyRange> ranges, byte[] fragment, List<WritePage.Write> writes) {
-    ranges.forEach(this::beforeRead);
+    ranges.forEach(pending::beforeRead);
     ranges.forEach(range -> schema.onScan(range.start()));
     var _ = schema.fixPendingSnapshot();
     ShardScan scan = inner.scanAtShards(ranges, fragment, writes);
@@ -417,6 +391,17 @@ final class CheckedStorage implements StorageTransaction {
   @Override
   public boolean hasWritten(byte[] key) {
     return writable != null && (pending.hasWritten(key) || writable.hasWritten(key));
+  }
+
+  @Override
+  public long[] commandsOf(List<byte[]> keys) {
+    pending.beforeRead(keys);
+    return writer().commandsOf(keys);
+  }
+
+  @Override
+  public Commands commands() {
+    return schema.commands();
   }
 
   @Override

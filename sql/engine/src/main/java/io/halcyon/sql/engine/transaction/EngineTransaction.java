@@ -42,6 +42,7 @@ import io.halcyon.sql.table.write.PendingInserts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,7 @@ public final class EngineTransaction implements DdlTransaction {
   private @Nullable SequenceLocks sequenceLocks;
   private @Nullable TableModifier tableModifier;
   private @Nullable ShadowStorageLeases shadowStorage;
+  private BooleanSupplier cursors = () -> false;
   private TransactionMode mode;
   private int rowVersion = RowVersions.NONE;
   private boolean hasWritableSavepoint;
@@ -94,7 +96,9 @@ public final class EngineTransaction implements DdlTransaction {
     this.temporary = temporary;
     this.exclusiveLocks = exclusiveLocks;
     this.tableLocks = new TableLockSavepoints(this, exclusiveLocks);
-    this.catalog = new TransactionCatalog(schema, mode, temporary, resources, this::onRebase);
+    this.catalog =
+        new TransactionCatalog(
+            schema, mode, temporary, resources, this::materializeCursors, this::onRebase);
     this.catalogCheck = new CatalogVersionCheck(schema, catalog::switchToLatest);
     this.tables =
         new TableReader(
@@ -150,6 +154,16 @@ public final class EngineTransaction implements DdlTransaction {
 
   public StatementStack statementStack() {
     return schema.statementStack();
+  }
+
+  /// @param materializer does what {@link #materializeCursors} promises
+  public void setCursors(BooleanSupplier materializer) {
+    cursors = materializer;
+  }
+
+  /// Reads the remaining rows of the open cursors, and returns whether there were any such cursors.
+  public boolean materializeCursors() {
+    return cursors.getAsBoolean();
   }
 
   public TransactionMode mode() {

@@ -13,6 +13,8 @@ import io.halcyon.sql.engine.lock.DeadlockWatch;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.lock.MetadataLocks;
 import io.halcyon.sql.engine.lock.SharedMetadataLocks;
+import io.halcyon.sql.storage.BufferedWrites;
+import io.halcyon.sql.storage.Commands;
 import io.halcyon.sql.storage.CommitConditions;
 import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.StorageSnapshot;
@@ -51,6 +53,7 @@ final class SchemaBoundTransaction {
   /// Without a lease, the timestamp up to which `latest` is current.
   private long readUntil;
 
+  private final Commands commands;
   private final StatementStack statementStack;
   private long lockRequests;
   private boolean hasLateLocks;
@@ -80,7 +83,8 @@ final class SchemaBoundTransaction {
 
     this.cachedReads = new CachedReads(inner, leases.tables(), options, this::leasedSince);
     this.dependencies = new UsedTables(database, readVersions);
-    this.statementStack = new StatementStack(cachedReads::swapSnapshot);
+    this.commands = inner instanceof BufferedWrites writes ? writes.commands() : new Commands();
+    this.statementStack = new StatementStack(commands, cachedReads::swapSnapshot);
     this.database = database;
     this.leases = leases;
     this.catalogs = catalogs;
@@ -132,6 +136,10 @@ final class SchemaBoundTransaction {
 
   private long leasedSince() {
     return lease != null && leases.isValid(lease) ? lease.since() : 0;
+  }
+
+  Commands commands() {
+    return commands;
   }
 
   StatementStack statementStack() {

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.transaction;
 
+import io.halcyon.core.command.Command;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -92,11 +93,7 @@ public final class SessionTables implements DdlTransaction.Storages {
   @Override
   public TableStorage storageOf(TableDescriptor table) {
     if (table.temporary()) {
-      // Its rows are changed in place, so any of them may have been written.
-      transaction
-          .statementStack()
-          .requireNoLaterWrites(written -> written.contains(table.storage()));
-      return transaction.temporary().rows();
+      return temporaryRows();
     }
     // Without `cached` or in new storage, the transaction's own DDL raises the table's version.
     return table.cached() && transaction.catalog().hasCommittedStorage(table)
@@ -105,10 +102,14 @@ public final class SessionTables implements DdlTransaction.Storages {
         : storage();
   }
 
+  private TemporaryRows temporaryRows() {
+    return transaction.temporary().rows().in(storage().commands());
+  }
+
   @Override
   public void drop(TableDescriptor table) {
     if (table.temporary()) {
-      transaction.temporary().rows().drop(table.storage(), 0);
+      temporaryRows().drop(table.storage(), 0);
     } else {
       StorageIdAllocator.drop(storage(), table);
     }
@@ -117,7 +118,7 @@ public final class SessionTables implements DdlTransaction.Storages {
   @Override
   public void drop(TableDescriptor table, IndexDescriptor index) {
     if (table.temporary()) {
-      transaction.temporary().rows().drop(table.storage(), index.number());
+      temporaryRows().drop(table.storage(), index.number());
     } else {
       StorageIdAllocator.drop(storage(), table, index);
     }
@@ -134,8 +135,18 @@ public final class SessionTables implements DdlTransaction.Storages {
   }
 
   @Override
-  public void onWrite(int storage) {
-    transaction.statementStack().onWrite(storage);
+  public long statementCommand() {
+    StatementStack stack = transaction.statementStack();
+    return stack.isEmpty() ? Command.LATEST : stack.innermost().command();
+  }
+
+  @Override
+  public void runAsNewCommand(Runnable work) {
+    if (transaction.statementStack().isEmpty()) {
+      work.run();
+    } else {
+      transaction.statementStack().runAsNewCommand(work);
+    }
   }
 
   @Override

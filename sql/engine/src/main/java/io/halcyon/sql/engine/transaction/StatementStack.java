@@ -8,143 +8,104 @@ import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.function.Function;
-import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.statement.StackDepth;
+import io.halcyon.sql.storage.Commands;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.LongUnaryOperator;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The stack of a transaction's running statements. Each statement runs inside a function that the
-/// statement below it has called. Also decides what the innermost statement may do without
-/// disturbing the outer ones (docs/adr/0072). Owned by the session's thread.
+/// statement below it has called. Gives each its command, and decides what the innermost may do
+/// (docs/adr/0072). Owned by the session's thread.
 public final class StatementStack {
-
   private final Deque<StatementFrame> running = new ArrayDeque<>();
-  private final LongUnaryOperator snapshots;
+  private final Commands commands;
+  private final StatementSnapshots snapshots;
 
-  /// @param snapshots as {@link io.halcyon.sql.storage.SnapshotControl#swapSnapshot}
-  StatementStack(LongUnaryOperator snapshots) {
-    this.snapshots = snapshots;
+  /// @param swap as {@link io.halcyon.sql.storage.SnapshotControl#swapSnapshot}
+  StatementStack(Commands commands, LongUnaryOperator swap) {
+    this.commands = commands;
+    this.snapshots = new StatementSnapshots(running, swap);
   }
 
-  /// One running statement.
-  public static final class StatementFrame {
-    private final Thread thread = StackDepth.sessionThread();
-    private final boolean usesTables;
-    private final Reach allowed;
-    private final SessionContext context;
-    private final HalloweenProtection halloweenProtection;
-    private final boolean implicitQuery;
-    private final BooleanSupplier mayWriteWhatItReads;
-    private IntPredicate targets = _ -> false;
-    private Set<Integer> deferredTables = Set.of();
-    private Set<Integer> heldTables = Set.of();
-    private IntPredicate unreadable = _ -> false;
-    private IntPredicate unwritable = _ -> false;
-    // The storage ids that have been written since the statement began; null unless it calls a
-    // non-volatile function that reads tables.
-    private @Nullable Set<Integer> written;
-    private boolean isUpdate;
-    private boolean rowsDone;
-    private @Nullable Routine called;
-    // The statement's own snapshot, saved while the function that it called uses newer ones.
-    private @Nullable Long snapshot;
-    // Set while the statement does part of its work as another role.
-    private @Nullable SessionContext otherRole;
+  public StatementSnapshots snapshots() {
+    return snapshots;
+  }
 
-    /// @param allowed the table access allowed to the functions that the statement calls
-    /// @param context the context as the SQL session supplied it
-    public StatementFrame(
-        boolean usesTables,
-        Reach allowed,
-        SessionContext context,
-        HalloweenProtection halloweenProtection) {
-      this(usesTables, allowed, context, halloweenProtection, false, () -> true);
-    }
+  /// Begins a statement. It sees the writes so far, or in a non-volatile function those that the
+  /// function's caller sees, until it is {@linkplain #close closed}.
+  public void open(StatementFrame statement) {
+    StatementFrame caller = running.peek();
+    statement.command =
+        caller != null && caller.sharesViewWithCallee()
+            ? caller.command
+            : commands.next(running.size() + 1);
+    commands.retain(statement.command);
+  }
 
-    /// @param implicitQuery see {@link StatementStack#isImplicitQuery}
-    /// @param mayWriteWhatItReads see {@link StatementStack#mayWriteWhatItReads}
-    public StatementFrame(
-        boolean usesTables,
-        Reach allowed,
-        SessionContext context,
-        HalloweenProtection halloweenProtection,
-        boolean implicitQuery,
-        BooleanSupplier mayWriteWhatItReads) {
-      this.implicitQuery = implicitQuery;
-      this.mayWriteWhatItReads = mayWriteWhatItReads;
-      this.usesTables = usesTables;
-      this.allowed = allowed;
-      this.context = context;
-      this.halloweenProtection = halloweenProtection;
-    }
-
-    /// Declares which tables the statement modifies directly.
-    public void targets(IntPredicate tables) {
-      targets = tables;
-    }
-
-    /// Declares the tables for which the statement has computed rows that it cannot write yet.
-    public void holdsRowsFor(Set<Integer> tables) {
-      heldTables = tables;
-    }
-
-    /// Declares that the statement calls functions that must see the tables as of its start.
-    public void callsStableReaders() {
-      written = new HashSet<>();
-    }
-
-    public void setUpdate(boolean update) {
-      isUpdate = update;
-    }
-
-    public Reach allowed() {
-      return allowed;
-    }
-
-    public SessionContext context() {
-      return context;
-    }
-
-    /// Returns the context in which the statement currently calls functions.
-    public SessionContext callContext() {
-      return otherRole == null ? context : otherRole;
-    }
-
-    /// Runs `work` with the statement calling functions in another context.
-    public <R> R withCallContext(SessionContext other, Supplier<R> work) {
-      SessionContext before = otherRole;
-      otherRole = other;
-      try {
-        return work.get();
-      } finally {
-        otherRole = before;
-      }
-    }
-
-    public HalloweenProtection halloweenProtection() {
-      return halloweenProtection;
+  /// Ends a statement, unless it has ended.
+  public void close(StatementFrame statement) {
+    if (statement.command != 0) {
+      commands.release(statement.command);
+      snapshots.remove(statement);
+      statement.command = 0;
     }
   }
 
-  /// Runs `work` with a statement on top of the stack.
+  /// Runs a whole statement.
   public <R extends @Nullable Object> R run(StatementFrame statement, Supplier<R> work) {
+    open(statement);
+    try {
+      return resume(statement, work);
+    } finally {
+      close(statement);
+    }
+  }
+
+  /// Runs `work` with an open statement on top of the stack.
+  public <R extends @Nullable Object> R resume(StatementFrame statement, Supplier<R> work) {
+    StatementFrame.KeptSnapshot kept = statement.kept;
+    return kept == null
+        ? onTop(statement, work)
+        : snapshots.resume(kept, () -> onTop(statement, work));
+  }
+
+  private <R extends @Nullable Object> R onTop(StatementFrame statement, Supplier<R> work) {
     running.push(statement);
     try {
       return work.get();
     } finally {
       running.pop();
+      if (!running.isEmpty()) {
+        var _ = commands.next(running.size());
+      }
     }
+  }
+
+  /// Runs part of the innermost statement as a command of its own, which sees the earlier parts.
+  void runAsNewCommand(Runnable work) {
+    StatementFrame frame = innermost();
+    long own = frame.command;
+    frame.command = commands.next(running.size());
+    commands.retain(frame.command);
+    try {
+      work.run();
+    } finally {
+      commands.release(frame.command);
+      frame.command = own;
+    }
+  }
+
+  /// Returns whether the innermost statement is a cursor that reads at an earlier snapshot, at
+  /// which the transaction's catalog was current.
+  boolean readsBeforeCatalogChanges() {
+    StatementFrame.KeptSnapshot kept = running.isEmpty() ? null : innermost().kept;
+    return kept != null && kept.hasOwnCatalog();
   }
 
   /// Returns whether the innermost statement is a query of an implicit transaction, and calls no
@@ -173,45 +134,8 @@ public final class StatementStack {
             running,
             each ->
                 each.called != null
-                    && (!isVolatile(each.called)
-                        || ((each.usesTables || each.written != null) && !each.rowsDone)));
-  }
-
-  /// Gives the innermost function a new snapshot if all running functions are volatile, because it
-  /// must see the writes that it waited for. The calling statement's snapshot is restored when the
-  /// function returns.
-  void newFunctionSnapshot() {
-    if (!Lists.any(
-        running,
-        each ->
-            each.called != null
-                && (!isVolatile(each.called) || each.called.reach() == Reach.NONE))) {
-      StatementFrame frame =
-          running.stream().filter(each -> each.called != null).findFirst().orElseThrow();
-      long left = snapshots.applyAsLong(0);
-      frame.snapshot = Objects.requireNonNullElse(frame.snapshot, left);
-    }
-  }
-
-  /// Runs part of an outer statement's work, in its own snapshot, while a function that it called
-  /// is running.
-  public void resume(StatementFrame statement, Runnable work) {
-    Long own = statement.snapshot;
-    long others = own == null ? 0 : snapshots.applyAsLong(own);
-    statement.snapshot = null;
-    running.push(statement);
-    SessionContext otherRole = statement.otherRole;
-    statement.otherRole = null;
-    try {
-      work.run();
-    } finally {
-      running.pop();
-      statement.otherRole = otherRole;
-      statement.snapshot = own;
-    }
-    if (own != null) {
-      statement.snapshot = snapshots.applyAsLong(others);
-    }
+                    && (each.sharesViewWithCallee()
+                        || ((each.usesTables || each.callsStableReaders) && !each.rowsDone)));
   }
 
   public StatementFrame innermost() {
@@ -243,77 +167,9 @@ public final class StatementStack {
         running.stream().filter(each -> each.called != null && each.called.isForTriggers()).count();
   }
 
-  private static boolean isVolatile(Routine routine) {
-    return routine.descriptor().volatility() == Function.Volatility.VOLATILE;
-  }
-
   /// Records that the innermost statement has read and written all its rows.
   public void markRowsDone() {
     running.element().rowsDone = true;
-  }
-
-  /// Records that the innermost statement defers its writes to these tables, so no reader sees
-  /// them.
-  public void deferWritesTo(Set<Integer> tables) {
-    running.element().deferredTables = tables;
-  }
-
-  /// Rejects a statement that would miss deferred writes which it would see in PostgreSQL.
-  ///
-  /// @param scansAny whether the statement scans any of the tables with these ids
-  public void requireNoDeferredWrites(Predicate<Set<Integer>> scansAny) {
-    for (StatementFrame each : running) {
-      Routine called = each.called;
-      if (called == null || !isVolatile(called)) {
-        continue;
-      }
-      if (!each.deferredTables.isEmpty() && scansAny.test(each.deferredTables)) {
-        throw missesWrites(called, "a MERGE or multi-part statement modifies it");
-      }
-      if (!each.heldTables.isEmpty() && scansAny.test(each.heldTables)) {
-        throw missesWrites(called, "an INSERT reads its own target or calls a stable function");
-      }
-    }
-  }
-
-  /// Records that a running statement has written to a table's storage.
-  void onWrite(int storage) {
-    for (StatementFrame each : running) {
-      if (each.written != null) {
-        each.written.add(storage);
-      }
-    }
-  }
-
-  /// Rejects a non-volatile function's read of what has been written since its caller began. The
-  /// transaction keeps no earlier versions of its own writes.
-  ///
-  /// @param meetsWrites whether the read has a key that the transaction has written, in one of the
-  ///   storages with these ids
-  void requireNoLaterWrites(Predicate<Set<Integer>> meetsWrites) {
-    for (StatementFrame each : running) {
-      Routine called = each.called;
-      if (called != null && (isVolatile(called) || called.isForTriggers())) {
-        return;
-      }
-      if (called != null
-          && each.written != null
-          && !each.written.isEmpty()
-          && meetsWrites.test(each.written)) {
-        throw SqlError.unsupported(
-                "a non-volatile function (%s) that reads rows which its caller has just written"
-                    .formatted(called.descriptor().name()))
-            .withHint(
-                "If it may see these changes, declare it VOLATILE. Otherwise call it in an earlier statement.");
-      }
-    }
-  }
-
-  private static SqlError missesWrites(Routine function, String when) {
-    return SqlError.unsupported(
-            "a volatile function (%s) that reads a table while %s"
-                .formatted(function.descriptor().name(), when))
-        .withHint("If it need not see these changes, declare it STABLE.");
   }
 
   /// Records the tables that the innermost statement is altering, and that its functions therefore
@@ -357,20 +213,30 @@ public final class StatementStack {
     }
   }
 
-  /// Checks that all running functions may write.
+  /// Checks that the innermost function may write, and that the outer statements expect it.
   public void requireWritesAllowed() {
-    if (Lists.any(running, each -> each.called != null && each.called.reach() != Reach.WRITES)) {
+    if (!running.isEmpty() && innermost().sharesViewWithCallee()) {
       throw new SqlError(
           SqlState.FEATURE_NOT_SUPPORTED,
           "a DML or DDL statement is not allowed in a non-volatile function");
     }
+    for (StatementFrame each : running) {
+      Routine called = each.called;
+      if (called != null && (called.reach() != Reach.WRITES || each.allowed() != Reach.WRITES)) {
+        throw unexpected(called, "change");
+      }
+    }
+  }
+
+  private static SqlError unexpected(Routine function, String access) {
+    return SqlError.unsupported(
+        "a call of function \"%s\", which may %s tables, in this statement"
+            .formatted(function.descriptor().name(), access));
   }
 
   /// Runs work that reads no rows itself but may fire triggers.
   public void runFiringTriggers(SessionContext context, Runnable work) {
-    StatementFrame frame =
-        new StatementFrame(
-            true, Reach.WRITES, context, new HalloweenProtection(MemoryBudget.alone(0)));
+    StatementFrame frame = new StatementFrame(context);
     frame.rowsDone = true;
     var _ =
         run(
@@ -384,29 +250,20 @@ public final class StatementStack {
   /// Calls a function from the innermost statement.
   ///
   /// @param body runs the function, given the calling statement
-  public <R extends @Nullable Object> R call(
-      Routine routine, java.util.function.Function<StatementFrame, R> body) {
+  public <R extends @Nullable Object> R call(Routine routine, Function<StatementFrame, R> body) {
     StatementFrame frame = running.peek();
     if (frame == null || !frame.thread.equals(StackDepth.sessionThread())) {
       throw SqlError.unsupported(
           "a call of function \"%s\" here".formatted(routine.descriptor().name()));
     }
-    if (routine.reach().exceeds(frame.allowed)) {
-      throw SqlError.unsupported(
-          "a call of function \"%s\", which may %s tables, in this statement"
-              .formatted(
-                  routine.descriptor().name(), routine.reach() == Reach.READS ? "read" : "change"));
+    if (routine.reach() != Reach.NONE && frame.allowed() == Reach.NONE) {
+      throw unexpected(routine, routine.reach() == Reach.READS ? "read" : "change");
     }
 
     Routine before = frame.called;
     frame.called = routine;
     try {
-      R result = body.apply(frame);
-      if (frame.snapshot != null) {
-        var _ = snapshots.applyAsLong(frame.snapshot);
-        frame.snapshot = null;
-      }
-      return result;
+      return snapshots.call(frame, () -> body.apply(frame));
     } finally {
       frame.called = before;
     }

@@ -25,6 +25,7 @@ public final class TransactionCatalog {
   private final TemporaryTables temporary;
   private final CatalogCache catalogs;
   private final Consumer<CatalogSnapshot> onRebase;
+  private final Runnable beforeSwitch;
   private final CatalogEdit edit;
   private final SpareObjectIds spareIds;
   // Null unless the transaction reads the past.
@@ -37,13 +38,16 @@ public final class TransactionCatalog {
   private boolean ddlStarted;
   private int ddlStatements;
 
+  /// @param beforeSwitch runs before the transaction leaves a catalog for a later one
   /// @param onRebase receives the previous catalog when the edits have moved to a later version
   TransactionCatalog(
       SchemaBoundTransaction storage,
       TransactionMode mode,
       TemporaryTables temporary,
       TransactionResources resources,
+      Runnable beforeSwitch,
       Consumer<CatalogSnapshot> onRebase) {
+    this.beforeSwitch = beforeSwitch;
     this.storage = storage;
     this.temporary = temporary;
     this.catalogs = resources.catalogs();
@@ -115,7 +119,9 @@ public final class TransactionCatalog {
 
   /// Registers a table as read, and returns its layout.
   TableLayout layoutForRead(long id) {
-    register((int) id, false);
+    if (!storage.statementStack().readsBeforeCatalogChanges()) {
+      register((int) id, false);
+    }
     return layout(id);
   }
 
@@ -164,6 +170,7 @@ public final class TransactionCatalog {
     if (isLatest()) {
       return false;
     }
+    beforeSwitch.run();
     LayoutCache latest = temporary.overlay(storage.latest());
     CatalogSnapshot previous = snapshot();
     edit.rebase(latest.snapshot());
@@ -177,7 +184,7 @@ public final class TransactionCatalog {
     return true;
   }
 
-  boolean isLatest() {
+  public boolean isLatest() {
     return storage.latest().snapshot().version() == committed.snapshot().version();
   }
 

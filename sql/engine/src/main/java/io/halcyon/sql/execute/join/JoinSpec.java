@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param residual the remaining predicate over both inputs; null for none
 /// @param search the part of the residual that can find candidates; null if there are keys, or if
 ///   no part can
+/// @param pairsMax how many pairs of rows a hash join tests before it returns those that match
 public record JoinSpec(
     JoinKind kind,
     List<OutputColumn> leftColumns,
@@ -33,7 +34,8 @@ public record JoinSpec(
     List<CompiledExpression> rightKeys,
     List<SqlType> keyTypes,
     @Nullable Conjunction residual,
-    @Nullable JoinSearch search) {
+    @Nullable JoinSearch search,
+    int pairsMax) {
   /// Returns whether unmatched left rows are returned.
   boolean keepsLeft() {
     return kind == JoinKind.LEFT || kind == JoinKind.FULL || kind == JoinKind.ANTI;

@@ -127,8 +127,8 @@ final class JoinTable {
     if (row >= left.size()) {
       return null;
     }
-    int[] leftRows = new int[Batch.ROWS];
-    int[] rightRows = new int[Batch.ROWS];
+    int[] leftRows = new int[spec.pairsMax()];
+    int[] rightRows = new int[spec.pairsMax()];
     boolean all = spec.kind().pairs();
     int count = 0;
     while (true) {
@@ -137,7 +137,7 @@ final class JoinTable {
           break;
         }
         candidate = firstCandidate();
-      } else if (count < Batch.ROWS) {
+      } else if (count < spec.pairsMax()) {
         leftRows[count] = row;
         rightRows[count++] = candidate;
         candidate = searched == null ? following[candidate] : nextSearched();

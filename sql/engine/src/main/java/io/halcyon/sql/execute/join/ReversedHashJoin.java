@@ -36,7 +36,8 @@ final class ReversedHashJoin implements BatchSource {
             spec.leftKeys(),
             spec.keyTypes(),
             null,
-            null);
+            null,
+            Batch.ROWS);
     this.table = new JoinTable(reversed, Batches.concat(left, spec.leftColumns()), context);
   }
 

@@ -253,6 +253,12 @@ public final class BatchSources {
 
   /// Coalesces small batches up to the standard size.
   public static BatchSource coalesced(BatchSource input, List<OutputColumn> columns) {
+    return coalesced(input, columns, () -> Batch.ROWS);
+  }
+
+  /// Coalesces small batches until they have `enough` rows, which is called before each batch.
+  public static BatchSource coalesced(
+      BatchSource input, List<OutputColumn> columns, IntSupplier enough) {
     return new BatchSource() {
       private boolean ended;
 
@@ -261,7 +267,7 @@ public final class BatchSources {
         List<Batch> some = new ArrayList<>();
         int count = 0;
         long bytes = 0;
-        while (!ended && count < Batch.ROWS && bytes < GATHERED_BYTES_MAX) {
+        while (!ended && count < enough.getAsInt() && bytes < GATHERED_BYTES_MAX) {
           Batch rows = input.next();
           ended = rows == null;
           if (rows != null) {

@@ -22,10 +22,11 @@ public final class LeafSources {
   private LeafSources() {}
 
   /// @param rowByRow whether a row with volatile calls is evaluated only when it is requested
+  /// @param always whether that holds for any row
   public static BatchSource values(
-      BoundQuery.Rows rows, boolean rowByRow, EvaluationContext context) {
+      BoundQuery.Rows rows, boolean rowByRow, boolean always, EvaluationContext context) {
     VolatileCalls calls = VolatileCalls.in(rows);
-    if (calls.isEmpty() || !(rowByRow || calls.mayInteract())) {
+    if (!always && (calls.isEmpty() || !(rowByRow || calls.mayInteract()))) {
       return BatchSource.lazily(() -> values(rows, context));
     }
     BatchSource each =

@@ -14,11 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The state of one DML statement: its pending actions, checks and triggers, and the rows that its
-/// nested function calls have modified. Owned by the session's thread.
+/// The state of one DML statement: its pending actions, checks and triggers, and the tables that
+/// its functions have written. Owned by the session's thread.
 final class DmlStatementState {
   /// The pending foreign key actions for deleted or updated parent rows.
   final Deque<Runnable> referentialActions = new ArrayDeque<>(0);
@@ -45,15 +44,14 @@ final class DmlStatementState {
   /// The tables and events whose statement triggers have fired.
   final Set<List<Object>> firedStatementTriggers = new HashSet<>();
 
-  /// The ids of the tables that have buffered writes.
-  final Set<Integer> bufferedTables = new HashSet<>();
+  /// Whether the statement has several parts, or is a `MERGE`.
+  boolean multiPart;
 
-  /// The primary keys of the rows that nested statements have updated or deleted; null if there are
-  /// none.
-  @Nullable SpillingMap modifiedByNested;
+  /// The ids of the tables that its functions have written, with their ancestors.
+  final Set<Integer> writtenByFunctions = new HashSet<>();
 
-  /// Receives the id of each table before a called function writes to it.
-  IntConsumer beforeWrite = _ -> {};
+  /// How many of the last actions belong to the rows whose `AFTER` triggers are scheduled next.
+  int actionsOfLastRows;
 
   /// Whether a foreign key action is running.
   boolean cascading;
@@ -94,6 +92,17 @@ final class DmlStatementState {
     } else {
       afterRows.add(calls);
     }
+  }
+
+  /// Queues calls of `AFTER` row triggers on both sides of the foreign key actions of their rows.
+  void addAroundActions(Runnable before, Runnable after) {
+    Deque<Runnable> own = new ArrayDeque<>();
+    while (own.size() < actionsOfLastRows) {
+      own.push(referentialActions.removeLast());
+    }
+    referentialActions.add(before);
+    referentialActions.addAll(own);
+    referentialActions.add(after);
   }
 
   /// Runs the pending calls of `AFTER` triggers.

@@ -182,13 +182,13 @@ public final class ExclusionConstraints {
   private byte @Nullable [] findConflictWith(
       TableDescriptor table, IndexDescriptor index, byte[] key) {
     if (!tableModifier.repeatsChecksAtCommit()) {
-      return entries(table, index, true).findConflictWith(key, writes);
+      return entries(table, index, true).findConflictWith(key);
     }
     ExclusionIndex entries = entries(table, index, false);
     lockGroups(table, entries, List.of(key));
     // A new snapshot shows the rows of the transactions that held the lock.
     long snapshot = tableModifier.transaction().swapSnapshot(0);
-    byte[] conflict = entries.findConflictWith(key, writes);
+    byte[] conflict = entries.findConflictWith(key);
     var _ = tableModifier.transaction().swapSnapshot(snapshot);
     return conflict;
   }

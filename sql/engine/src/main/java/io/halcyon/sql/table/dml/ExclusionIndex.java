@@ -14,7 +14,6 @@ import io.halcyon.sql.storage.SnapshotControl;
 import io.halcyon.sql.table.dml.ExclusionEntries.Entry;
 import io.halcyon.sql.table.scan.EntrySource;
 import io.halcyon.sql.table.scan.EntrySource.RangeReadOptions;
-import io.halcyon.sql.table.write.StatementWriteBuffer;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Cut;
@@ -116,10 +115,7 @@ final class ExclusionIndex {
   }
 
   /// Returns the key of an entry that a new one would conflict with; null if there is none.
-  ///
-  /// @param writes the statement's buffered writes, which count although range scans do not see
-  ///   them
-  byte @Nullable [] findConflictWith(byte[] key, StatementWriteBuffer writes) {
+  byte @Nullable [] findConflictWith(byte[] key) {
     List<Entry> written = entries(Stream.of(key));
     if (written.isEmpty()) {
       return null;
@@ -131,18 +127,10 @@ final class ExclusionIndex {
                 .filter(other -> format.areConflicting(wanted, other))
                 .findAny()
                 .orElse(null);
-    byte[] group = wanted.group().array();
-    Entry found = conflicting.apply(writes.bufferedKeys(group, false));
-    if (found == null) {
-      // A conflicting entry may lie beyond any number of neighbours whose deletion is buffered.
-      found =
-          disjoint && writes.bufferedKeys(group, true).isEmpty()
-              ? conflicting.apply(neighbours(null, written, _ -> wanted.span().upper()))
-              : read(
-                  groups(written),
-                  RangeReadOptions.ALL,
-                  keys -> conflicting.apply(Lists.filter(keys, each -> !writes.isBuffered(each))));
-    }
+    Entry found =
+        disjoint
+            ? conflicting.apply(neighbours(null, written, _ -> wanted.span().upper()))
+            : read(groups(written), RangeReadOptions.ALL, conflicting);
     return found == null ? null : found.key();
   }
 

@@ -65,13 +65,11 @@ final class ReferentialActions {
     // The actions must wait: they may modify rows that the statement has read but not yet written.
     Supplier<Batch> old = tableModifier.retain(table, before);
     Supplier<Batch> changed = after == null ? null : tableModifier.retain(table, after);
-    tableModifier
-        .currentStatement()
-        .referentialActions
-        .add(() ->
-            tableModifier
-                .currentStatement()
-                .cascade(() -> run(table, old.get(), changed == null ? null : changed.get())));
+    DmlStatementState statement = tableModifier.currentStatement();
+    statement.actionsOfLastRows++;
+    statement.referentialActions.add(() ->
+        tableModifier.runAction(
+            () -> run(table, old.get(), changed == null ? null : changed.get())));
   }
 
   /// Runs the referential actions for deleted or updated parent rows.

@@ -1,7 +1,6 @@
 package io.halcyon.sql.table.dml;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Routines;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -71,7 +70,7 @@ public final class RowWriter {
       return new PartitionedWrites(tableModifier, table).insert(rows, rowCheck);
     }
     List<Batch> done = new ArrayList<>();
-    for (Batch batch : writeBatches(table, rows)) {
+    for (Batch batch : writeBatches(table, rows, Event.INSERT)) {
       Batch proposed = propose(table, batch);
       rowCheck.accept(proposed);
       insertProposed(table, proposed);
@@ -80,14 +79,17 @@ public final class RowWriter {
     return concat(table, done);
   }
 
-  /// Splits rows into the batches in which they have to be written. A trigger that reads tables
-  /// must see the earlier rows, so each row is then written before the trigger fires for the next.
-  public List<Batch> writeBatches(TableDescriptor table, Batch rows) {
+  /// Splits rows into the batches in which they have to be written. A volatile trigger must see the
+  /// earlier rows, so each row is then written before the trigger fires for the next.
+  ///
+  /// @param events those that the rows may cause
+  public List<Batch> writeBatches(TableDescriptor table, Batch rows, Event... events) {
     Routines routines = tableModifier.catalog().routines();
-    boolean readsTables =
+    boolean rowByRow =
         rows.size() > 1
-            && Lists.any(routines.betweenRows(table), id -> routines.of(id).reach() != Reach.NONE);
-    return readsTables
+            && (routines.dependOnOrder(routines.betweenRows(table, List.of(events)))
+                || triggers.firesAroundKeyActions(table, List.of(events)));
+    return rowByRow
         ? IntStream.range(0, rows.size()).mapToObj(row -> rows.select(new int[] {row}, 1)).toList()
         : List.of(rows);
   }
@@ -134,8 +136,8 @@ public final class RowWriter {
     if (table.partitioned()) {
       return new PartitionedWrites(tableModifier, table).update(before, after, assigned, rowCheck);
     }
-    List<Batch> olds = writeBatches(table, before);
-    List<Batch> news = writeBatches(table, after);
+    List<Batch> olds = writeBatches(table, before, Event.UPDATE);
+    List<Batch> news = writeBatches(table, after, Event.UPDATE);
     List<WrittenRows> done = new ArrayList<>();
     for (int i = 0; i < olds.size(); i++) {
       WrittenRows wanted =
@@ -164,7 +166,7 @@ public final class RowWriter {
       return new PartitionedWrites(tableModifier, table).delete(rows);
     }
     List<WrittenRows> done = new ArrayList<>();
-    for (Batch batch : writeBatches(table, rows)) {
+    for (Batch batch : writeBatches(table, rows, Event.DELETE)) {
       WrittenRows wanted =
           triggers.fireBeforeRows(
               table, Event.DELETE, Set.of(), batch, TableWriter.narrowed(table, batch));
@@ -353,12 +355,8 @@ public final class RowWriter {
   /// Completes the column that {@link #withVersions} has added, so that `ctid` can be read from it.
   public Batch withStoredValues(TableDescriptor table, Batch rows) {
     int width = table.columns().size();
-    List<byte[]> keys = new ArrayList<>();
-    for (byte[] key :
-        tableModifier.keys(table, IndexDescriptor.PRIMARY, TableWriter.narrowed(table, rows))) {
-      keys.add(Objects.requireNonNull(key));
-    }
-    List<byte @Nullable []> stored = writes.to(table).written(keys);
+    List<byte[]> keys = tableModifier.primaryKeys(table, rows);
+    List<byte @Nullable []> stored = writes.to(table).peek(keys);
     VectorBuilder values = new VectorBuilder(PhysicalType.OBJECT, rows.size());
     for (int row = 0; row < rows.size(); row++) {
       Bytes version = (Bytes) Objects.requireNonNull(rows.columns().get(width).get(row));

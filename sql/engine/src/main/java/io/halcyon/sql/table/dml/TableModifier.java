@@ -30,13 +30,15 @@ import io.halcyon.sql.table.write.StatementWriteBuffer;
 import io.halcyon.sql.table.write.TableWriter;
 import io.halcyon.sql.table.write.UniqueCheck;
 import io.halcyon.sql.value.Batch;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -91,7 +93,7 @@ public final class TableModifier {
     this.prefetches = new Prefetches(transaction, tables.locks(), isolation);
     this.writes = new StatementWriteBuffer(storage, tables, prefetches, rowVersion);
     this.exclusions = new ExclusionConstraints(this, writes);
-    this.suspended = new SuspendedStatements(this, writes);
+    this.suspended = new SuspendedStatements(this, storage);
     this.triggers = new Triggers(this);
     var childFinder = new ReferencingRowFinder(this);
     this.foreignKeys = new ForeignKeys(this, childFinder);
@@ -177,13 +179,9 @@ public final class TableModifier {
 
   /// As {@link #beginStatement}, for a multi-part statement. No part sees the writes of another,
   /// except in uniqueness and exclusion checks. Foreign key actions run at the end.
-  ///
-  /// @return a live view of the ids of the tables that have buffered writes
-  public Set<Integer> beginMultiPartStatement(
-      EvaluationContext newContext, UniqueCheck uniqueCheck) {
+  public void beginMultiPartStatement(EvaluationContext newContext, UniqueCheck uniqueCheck) {
     beginStatement(newContext, uniqueCheck);
-    writes.startBuffering(newContext.expressionMemory());
-    return currentStatement.bufferedTables;
+    currentStatement.multiPart = true;
   }
 
   /// Lets the current statement, which only inserts, leave its checks of keys to the pending
@@ -195,32 +193,47 @@ public final class TableModifier {
     }
   }
 
-  /// Returns whether another part of the current statement has modified a row.
-  ///
-  /// @param primaryKey the row's key as the statement sees it
-  public boolean isModifiedByStatement(byte[] primaryKey) {
-    return writes.isBuffered(primaryKey);
+  /// Returns whether another part of the current statement, or a function that it has called, may
+  /// have written to a table.
+  public boolean mayHaveWritten(TableDescriptor table) {
+    return isMultiPart() || currentStatement.writtenByFunctions.contains(table.id());
+  }
+
+  /// Returns who has last written each of a table's keys.
+  public List<RowAuthor> authors(TableDescriptor table, List<byte[]> keys) {
+    long statement = storage.statementCommand();
+    return mayHaveWritten(table) && transaction.commands().hasWrittenSince(statement)
+        ? Arrays.stream(storageOf(table).commandsOf(keys))
+            .mapToObj(each -> RowAuthor.of(each, statement))
+            .toList()
+        : Collections.nCopies(keys.size(), RowAuthor.EARLIER);
+  }
+
+  /// Returns the primary keys of rows, which may have further columns.
+  public List<byte[]> primaryKeys(TableDescriptor table, Batch rows) {
+    List<byte[]> keys = new ArrayList<>(rows.size());
+    for (byte[] key : keys(table, IndexDescriptor.PRIMARY, TableWriter.narrowed(table, rows))) {
+      keys.add(Objects.requireNonNull(key));
+    }
+    return keys;
   }
 
   /// Returns whether the current statement is a multi-part statement.
   public boolean isMultiPart() {
-    return writes.isBuffering();
+    return currentStatement.multiPart;
   }
 
-  /// Ends a statement: flushes its buffered writes, runs foreign key actions and constraint checks,
-  /// and fires `AFTER` triggers.
+  /// Ends a statement: runs foreign key actions and constraint checks, and fires `AFTER` triggers.
   public void endStatement() {
     endStatement(() -> {});
   }
 
   /// @param beforeTriggers runs after the constraint checks and before the `AFTER` triggers
   public void endStatement(Runnable beforeTriggers) {
-    writes.flush();
-    currentStatement.bufferedTables.clear();
+    currentStatement.multiPart = false;
     for (Runnable action = currentStatement.referentialActions.poll();
         action != null;
         action = currentStatement.referentialActions.poll()) {
-      refreshSnapshot();
       action.run();
     }
     currentStatement.uniqueChecks.forEach(deferredConstraints::runOrDefer);
@@ -235,16 +248,20 @@ public final class TableModifier {
     currentStatement.release();
   }
 
+  /// Runs a foreign key action, which sees the statement's writes.
+  void runAction(Runnable action) {
+    refreshSnapshot();
+    currentStatement.actionsOfLastRows = 0;
+    storage.runAsNewCommand(() -> currentStatement.cascade(action));
+  }
+
   /// Suspends the current statement and runs nested statements, such as those of a function.
-  ///
-  /// @param beforeWrite receives the id of each table before a nested statement writes to it; may
-  ///   throw
-  public <R extends @Nullable Object> R runNested(IntConsumer beforeWrite, Supplier<R> statements) {
+  public <R extends @Nullable Object> R runNested(Supplier<R> statements) {
     DmlStatementState outer = currentStatement;
     EvaluationContext outerContext = context;
-    Runnable restoreBuffer = writes.suspend();
+    // A blind write would report its error only at commit, where a function could not catch it.
+    writes.beginStatement(UniqueCheck.IMMEDIATE);
     Runnable restoreChecks = foreignKeys.suspend();
-    outer.beforeWrite = beforeWrite;
     suspended.push(outer);
     currentStatement = new DmlStatementState();
     try {
@@ -254,7 +271,7 @@ public final class TableModifier {
       currentStatement = suspended.pop();
       context = outerContext;
       writers.clear();
-      restoreBuffer.run();
+      writes.checkLater(null);
       restoreChecks.run();
     }
   }
@@ -263,12 +280,6 @@ public final class TableModifier {
   ///
   /// @param before the rows as the statement read them, with their stored values; null for new rows
   void beforeWrite(TableDescriptor table, @Nullable Batch before) {
-    if (writes.isBuffering()) {
-      catalog()
-          .partitions()
-          .withAncestors(table)
-          .forEach(each -> currentStatement.bufferedTables.add(each.id()));
-    }
     suspended.beforeWrite(table, before);
   }
 

@@ -6,6 +6,7 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.catalog.BuiltInTriggers;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
@@ -188,9 +189,47 @@ public final class Triggers {
     capture(table, event, old, newValue);
     List<TriggerDescriptor> triggers =
         Lists.filter(of(table, event, assigned, true), each -> !each.before());
-    if (triggers.isEmpty()) {
-      return;
+    DmlStatementState statement = tableModifier.currentStatement();
+    if (firesAroundKeyActions(table, List.of(event))) {
+      statement.addAroundActions(
+          afterRowCalls(
+              Lists.filter(triggers, Triggers::precedesKeys), table, event, old, newValue),
+          afterRowCalls(
+              Lists.filter(triggers, each -> !precedesKeys(each)), table, event, old, newValue));
+    } else if (!triggers.isEmpty()) {
+      statement.addAfterRows(afterRowCalls(triggers, table, event, old, newValue));
     }
+    statement.actionsOfLastRows = 0;
+  }
+
+  /// Returns whether an `AFTER` row trigger must fire before a foreign key's action or check for
+  /// its row.
+  boolean firesAroundKeyActions(TableDescriptor table, List<Event> events) {
+    CatalogSnapshot catalog = tableModifier.catalog();
+    return Lists.any(
+            table.triggers(),
+            each ->
+                each.enabled()
+                    && each.eachRow()
+                    && !each.before()
+                    && precedesKeys(each)
+                    && Lists.any(events, each.events()::contains))
+        && Lists.any(
+            catalog.partitions().withAncestors(table),
+            each -> !each.foreignKeys().isEmpty() || !catalog.referring(each.id()).isEmpty());
+  }
+
+  /// Triggers fire in the order of their names, and in PostgreSQL foreign keys are triggers too.
+  private static boolean precedesKeys(TriggerDescriptor trigger) {
+    return trigger.name().compareTo("RI_ConstraintTrigger_") < 0;
+  }
+
+  private Runnable afterRowCalls(
+      List<TriggerDescriptor> triggers,
+      TableDescriptor table,
+      Event event,
+      @Nullable Batch old,
+      @Nullable Batch newValue) {
     // A `WHEN` condition is evaluated now, as the row changes. Only the call waits for the end of
     // the statement.
     int size = Objects.requireNonNull(old == null ? newValue : old).size();
@@ -204,24 +243,22 @@ public final class Triggers {
               || conditionHolds(trigger, table, row(old, i / count), row(newValue, i / count)));
     }
     if (due.isEmpty()) {
-      return;
+      return () -> {};
     }
     Supplier<Batch> keptOld = old == null ? null : tableModifier.retain(table, old);
     Supplier<Batch> keptNew = newValue == null ? null : tableModifier.retain(table, newValue);
-    tableModifier
-        .currentStatement()
-        .addAfterRows(() -> {
-          Batch before = keptOld == null ? null : keptOld.get();
-          Batch after = keptNew == null ? null : keptNew.get();
-          due.stream()
-              .forEach(i ->
-                  afterRow(
-                      triggers.get(i % count),
-                      event,
-                      table,
-                      row(before, i / count),
-                      row(after, i / count)));
-        });
+    return () -> {
+      Batch before = keptOld == null ? null : keptOld.get();
+      Batch after = keptNew == null ? null : keptNew.get();
+      due.stream()
+          .forEach(i ->
+              afterRow(
+                  triggers.get(i % count),
+                  event,
+                  table,
+                  row(before, i / count),
+                  row(after, i / count)));
+    };
   }
 
   private static @Nullable Object @Nullable [] row(@Nullable Batch rows, int index) {

@@ -183,15 +183,14 @@ public final class UniqueKeyLookup {
     return new Found(values, wanted -> select(index, locked, places, wanted));
   }
 
-  /// Records the values of keys in `entries`, and returns the entries whose rows can be read. The
-  /// row of an entry that another part of the statement has written cannot.
+  /// Records the values of keys in `entries`, and returns the entries that exist.
   private Page lookUp(List<byte[]> keys, Map<Bytes, byte @Nullable []> entries) {
     List<byte @Nullable []> values = entries(keys);
     Page stored = new Page(new ArrayList<>(), new ArrayList<>(), null);
     for (int i = 0; i < keys.size(); i++) {
       byte[] value = values.get(i);
       entries.put(new Bytes(keys.get(i)), value);
-      if (value != null && !writes.isBuffered(keys.get(i))) {
+      if (value != null) {
         stored.keys().add(keys.get(i));
         stored.values().add(value);
       }

@@ -15,6 +15,7 @@ import io.halcyon.sql.fragment.Fragment;
 import io.halcyon.sql.fragment.FragmentJoin;
 import io.halcyon.sql.fragment.JoinStep;
 import io.halcyon.sql.index.IndexMatch;
+import io.halcyon.sql.storage.ScanAccess;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.value.Batch;
@@ -23,13 +24,15 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the fragment for a {@link JoinAccess} and starts it.
 record JoinFragments(
-    TransactionTables transaction,
+    ScanAccess transaction,
+    Function<TableLayout, ScanAccess> storages,
     LongFunction<TableLayout> layouts,
     TableCounts counts,
     EvaluationContext context) {
@@ -43,7 +46,7 @@ record JoinFragments(
       return null;
     }
     List<KeyRange> ranges = Lists.map(scans, RangeScan::range);
-    List<List<KeyRange>> segments = JoinSegments.split(transaction.storage(), ranges);
+    List<List<KeyRange>> segments = JoinSegments.split(transaction, ranges);
     if (segments == null) {
       return null;
     }
@@ -128,12 +131,10 @@ record JoinFragments(
   /// Own rows are sent with their values, because the rows that they match are at the shards.
   private ShardScan start(List<RangeScan> scans, List<KeyRange> segment, byte[] fragment) {
     ShardScan running =
-        transaction
-            .storage()
-            .scanAtShards(
-                Lists.filter(segment, range -> !range.isEmpty()),
-                fragment,
-                JoinSegments.writes(transaction.storage(), segment));
+        transaction.scanAtShards(
+            Lists.filter(segment, range -> !range.isEmpty()),
+            fragment,
+            JoinSegments.writes(transaction, segment));
     running.onPage(page -> {
       scans.getFirst().counter.evaluated(page);
       for (int i = 0; i < page.colocated().size(); i++) {
@@ -174,7 +175,7 @@ record JoinFragments(
       return null;
     }
     KeyRange range = ranges.getFirst();
-    return transaction.storageOf(layout.table()).canScanAtShards(range)
+    return storages.apply(layout).canScanAtShards(range)
         ? new RangeScan(
             new Fragment(
                 layout.table(),
@@ -208,6 +209,6 @@ record JoinFragments(
 
   private BatchSource rows(TableAccess access, List<byte[]> keys) {
     TableLayout layout = layouts.apply(access.relation().id());
-    return RowSource.ofKeys(transaction.storageOf(layout.table()), layout, keys, access, context);
+    return RowSource.ofKeys(storages.apply(layout), layout, keys, access, context);
   }
 }

@@ -4,7 +4,6 @@ import io.halcyon.sql.access.RowLocker;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.storage.SnapshotControl;
 import io.halcyon.sql.table.ColumnMapping;
 import io.halcyon.sql.table.PartitionRouter;
 import io.halcyon.sql.table.RowOrderRestorer;
@@ -13,28 +12,19 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.IntUnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /// Locks rows of a partitioned table in the partitions that they were read from. Owned by the
 /// session's thread.
 final class PartitionedRowLocker implements RowLocker {
   private final TableReader tables;
-  private final SnapshotControl transaction;
   private final TableDescriptor table;
   private final TableAccess access;
   private final EvaluationContext context;
   private final Map<Integer, RowLocker> lockers = new HashMap<>();
-  // The statement's snapshot, once this locker is detached.
-  private @Nullable Long snapshot;
 
   PartitionedRowLocker(
-      TableReader tables,
-      SnapshotControl transaction,
-      TableDescriptor table,
-      TableAccess access,
-      EvaluationContext context) {
+      TableReader tables, TableDescriptor table, TableAccess access, EvaluationContext context) {
     this.tables = tables;
-    this.transaction = transaction;
     this.table = table;
     this.access = access;
     this.context = context;
@@ -62,20 +52,6 @@ final class PartitionedRowLocker implements RowLocker {
   }
 
   private RowLocker locker(ColumnMapping mapping) {
-    RowLocker locker =
-        tables.locker(mapping.toPartition(access, tables.router().catalog().get()), context);
-    if (snapshot != null) {
-      long later = transaction.swapSnapshot(snapshot);
-      locker.detach();
-      var _ = transaction.swapSnapshot(later);
-    }
-    return locker;
-  }
-
-  @Override
-  public void detach() {
-    snapshot = transaction.swapSnapshot(0);
-    var _ = transaction.swapSnapshot(snapshot);
-    lockers.values().forEach(RowLocker::detach);
+    return tables.locker(mapping.toPartition(access, tables.router().catalog().get()), context);
   }
 }

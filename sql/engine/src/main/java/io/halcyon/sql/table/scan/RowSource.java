@@ -78,6 +78,7 @@ public final class RowSource implements BatchSource {
   private @Nullable EntrySource found;
   private DoublePredicate shouldContinue = _ -> true;
   private ScanCounter counter = ScanCounter.NONE;
+  private boolean rowByRow;
   private boolean started;
   private long examined;
   private long passed;
@@ -152,16 +153,24 @@ public final class RowSource implements BatchSource {
   boolean suitsLookups() {
     return (fetches || index.index().primary())
         && !raw
+        && !rowByRow
         && indexFilter == null
         && quota == null
         && skipper == null;
   }
 
+  /// Makes the scan test each row only when it is requested, and therefore in the router. Precedes
+  /// the other options.
+  RowSource rowByRowIf(boolean wanted) {
+    rowByRow = wanted;
+    return this;
+  }
+
   /// Enables pushdown for the remainder of long ranges. Rows are then returned in no particular
   /// order.
   public RowSource withPushdown(PushdownSpec pushdown) {
-    this.pushesDownScan = !fetches && !raw && access.lock() == null;
-    this.pushesDownSearch = !pushesDownScan && index.index().primary();
+    this.pushesDownScan = !rowByRow && !fetches && !raw && access.lock() == null;
+    this.pushesDownSearch = !rowByRow && !pushesDownScan && index.index().primary();
     this.pushdown = pushdown;
     return this;
   }
@@ -170,7 +179,7 @@ public final class RowSource implements BatchSource {
   ///
   /// @param match the bounds of the scanned keys
   RowSource withIndexFilter(IndexMatch match) {
-    if (fetches && access.conditions().size() > match.equal().size()) {
+    if (fetches && !rowByRow && access.conditions().size() > match.equal().size()) {
       List<BoundExpression> unbounded = new ArrayList<>(access.conditions());
       unbounded.removeAll(match.boundingPredicates(unbounded));
       IndexConditionPushdown filter = new IndexConditionPushdown(index, unbounded, width, context);
@@ -217,7 +226,7 @@ public final class RowSource implements BatchSource {
   void discardFirst(long rows, OffsetSkipper.@Nullable Leader leader) {
     // An entry may have lost its row to an own write; see `fetched`.
     skipper =
-        fetches && transaction.writeCount() > 0
+        rowByRow || (fetches && transaction.writeCount() > 0)
             ? null
             : OffsetSkipper.of(index, access, rows, leader, context);
     if (skipper != null) {
@@ -425,7 +434,7 @@ public final class RowSource implements BatchSource {
   /// values is processed separately.
   private Batch matchingRows(EntrySource.Page page) {
     int count = 0;
-    int countMax = Math.min(page.keys().size(), Batch.ROWS);
+    int countMax = Math.min(page.keys().size(), rowByRow ? 1 : Batch.ROWS);
     while (count < countMax && !decoder.needsOutOfLineValues(page.values().get(count))) {
       count++;
     }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.table.scan;
 
+import io.halcyon.core.command.Command;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.AccessCosts;
 import io.halcyon.sql.access.AccessPath;
@@ -21,6 +22,7 @@ import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
+import io.halcyon.sql.execute.CallOrder;
 import io.halcyon.sql.execute.LockDemand;
 import io.halcyon.sql.execute.SkipLockedSearch;
 import io.halcyon.sql.fragment.Lookup;
@@ -33,9 +35,9 @@ import io.halcyon.sql.plan.logical.Fallibility;
 import io.halcyon.sql.plan.logical.LockPlan;
 import io.halcyon.sql.statistics.KnownStatistics;
 import io.halcyon.sql.statistics.TableProfile;
+import io.halcyon.sql.storage.ReadsAsOf;
 import io.halcyon.sql.storage.ScanAccess;
 import io.halcyon.sql.storage.StorageTransaction;
-import io.halcyon.sql.storage.TableStorage;
 import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.sql.table.PartitionRouter;
 import io.halcyon.sql.table.TableLayout;
@@ -56,8 +58,9 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Reads tables for one transaction, along the access paths that the planner has chosen. Owned by
-/// the session's thread.
+/// Reads tables for one transaction, along the access paths that the planner has chosen. It sees
+/// all of the transaction's writes, unless it is {@linkplain #asOf a statement's}. Owned by the
+/// session's thread.
 ///
 /// DML statements read a relation that has one more column than the table. That last column is the
 /// row's stored value.
@@ -69,7 +72,9 @@ public final class TableReader implements Tables {
   private final KnownStatistics statistics;
 
   private final DmlLockPolicy locks;
-  private final TableCounts counts = new TableCounts();
+  private final TableCounts counts;
+  private final long command;
+  private final CallOrder order;
 
   /// @param layouts returns the layout of a table by its id, in the version that the transaction
   ///   uses
@@ -85,6 +90,25 @@ public final class TableReader implements Tables {
     this.transaction = transaction;
     this.layouts = layouts;
     this.statistics = statistics;
+    this.counts = new TableCounts();
+    this.command = Command.LATEST;
+    this.order = CallOrder.ANY;
+  }
+
+  private TableReader(TableReader latest, long command, CallOrder order) {
+    this.router = latest.router;
+    this.locks = latest.locks;
+    this.transaction = latest.transaction;
+    this.layouts = latest.layouts;
+    this.statistics = latest.statistics;
+    this.counts = latest.counts;
+    this.command = command;
+    this.order = order;
+  }
+
+  /// Returns the reader of a statement, which sees the writes of earlier commands only.
+  public TableReader asOf(long statementCommand, CallOrder callOrder) {
+    return new TableReader(this, statementCommand, callOrder);
   }
 
   public DmlLockPolicy locks() {
@@ -109,11 +133,24 @@ public final class TableReader implements Tables {
     // Each table of a search decides for itself which snapshot it is read in.
     return SkipLockedSearch.coversAll(context)
         ? null
-        : new JoinFragments(transaction, layouts, counts, context).open(access);
+        : new JoinFragments(
+                seen(transaction.storage(), null),
+                layout -> storageOf(layout, null),
+                layouts,
+                counts,
+                context)
+            .open(access);
   }
 
-  private TableStorage storageOf(TableLayout layout) {
-    return transaction.storageOf(layout.table());
+  /// @param lock the lock that the statement requests, if any
+  private ScanAccess storageOf(TableLayout layout, @Nullable RowLock lock) {
+    return seen(transaction.storageOf(layout.table()), lock);
+  }
+
+  private ScanAccess seen(ScanAccess rows, @Nullable RowLock lock) {
+    return command == Command.LATEST
+        ? rows
+        : new ReadsAsOf(rows, command, lock != null && !lock.namedOnly());
   }
 
   /// Returns where a scan reads. One that locks as it reads needs the transaction itself.
@@ -126,7 +163,7 @@ public final class TableReader implements Tables {
         return scope.search().snapshot(begin);
       }
     }
-    return storageOf(layout);
+    return storageOf(layout, lock);
   }
 
   @Override
@@ -167,7 +204,8 @@ public final class TableReader implements Tables {
   /// Passes all rows of a table to a consumer.
   public void forEach(int table, EvaluationContext context, Consumer<Batch> consumer) {
     TableLayout layout = layouts.apply(table);
-    RowSource.forEach(storageOf(layout), layout, List.of(layout.rows().all()), context, consumer);
+    RowSource.forEach(
+        storageOf(layout, null), layout, List.of(layout.rows().all()), context, consumer);
   }
 
   @Override
@@ -205,7 +243,7 @@ public final class TableReader implements Tables {
   public RowLocker locker(TableAccess access, EvaluationContext context) {
     TableLayout layout = layouts.apply(access.relation().id());
     if (layout.table().partitioned()) {
-      return new PartitionedRowLocker(this, transaction.storage(), layout.table(), access, context);
+      return new PartitionedRowLocker(this, layout.table(), access, context);
     }
     return rowLocker(layout, access, context);
   }
@@ -214,7 +252,7 @@ public final class TableReader implements Tables {
       TableLayout layout, TableAccess access, EvaluationContext context) {
     return new TableRowLocker(
         transaction.storage(),
-        storageOf(layout),
+        storageOf(layout, access.lock()),
         layout,
         access.locking(locks.lockAfterRead(access.lock())),
         locks,
@@ -226,7 +264,9 @@ public final class TableReader implements Tables {
       EntryLayout index, EntrySource entries, TableAccess access, EvaluationContext context) {
     TableAccess taken = access.locking(locks.lockAfterRead(access.lock()));
     TableLayout layout = layouts.apply(access.relation().id());
-    RowSource rows = new RowSource(storageOf(layout), layout, index, entries, taken, context);
+    RowSource rows =
+        new RowSource(storageOf(layout, null), layout, index, entries, taken, context)
+            .rowByRowIf(needsRowOrder(access));
     return taken.lock() == null
         ? rows
         : rows.lockedBy(rowLocker(layout, access, context).seeingRowsOnce());
@@ -271,6 +311,11 @@ public final class TableReader implements Tables {
     return layout.indexed().whileUsable(path.index(), context.session(), rows);
   }
 
+  /// The planner keeps volatile calls out of scans, but not the stable functions that make them.
+  private boolean needsRowOrder(TableAccess access) {
+    return order.rowByRow() && order.mattersTo(access.conditions());
+  }
+
   /// Opens a scan whose rows are not locked, or only by an operator above it.
   private BatchSource openWithoutLocks(
       ScanAccess reader, IndexScan scan, PushdownSpec pushdown, EvaluationContext context) {
@@ -292,6 +337,7 @@ public final class TableReader implements Tables {
                 entries,
                 access.locking(null),
                 context)
+            .rowByRowIf(needsRowOrder(access))
             .countedBy(counter)
             .withIndexFilter(scan.match());
     if (lock != null && lock.namedOnly()) {
@@ -333,7 +379,9 @@ public final class TableReader implements Tables {
     boolean byTerms = scan.terms() != null;
     ScanCounter counter = count(scan);
     RowLock onRead =
-        scan.hasPrimaryKeys() && !byTerms ? locks.lockForPoints(lock, scan.ranges().size()) : null;
+        scan.hasPrimaryKeys() && !byTerms && !needsRowOrder(scan.access())
+            ? locks.lockForPoints(lock, scan.ranges().size())
+            : null;
     if (onRead != null && !scan.exact()) {
       return openMatchingPoints(scan, onRead, counter, context);
     }
@@ -362,7 +410,8 @@ public final class TableReader implements Tables {
       List<KeyRange> points =
           matchingPoints(scan.layout(), scan.rangesInScanOrder(), scan.access(), context);
       EntrySource matching =
-          new EntrySource(storageOf(scan.layout()), points, scan.readOptions(), onRead);
+          new EntrySource(
+              storageOf(scan.layout(), scan.access().lock()), points, scan.readOptions(), onRead);
       return BatchCollector.collect(
           lockingSource(scan.index().entries(), matching, scan.access(), context)
               .countedBy(counter),
@@ -428,7 +477,7 @@ public final class TableReader implements Tables {
     if (lock != null) {
       entries.beforeFirstRead(() -> {
         if (locksAtOnce.getAsBoolean()) {
-          storageOf(scan.layout()).lockFirst(scan.ranges().getFirst().start(), lock);
+          storageOf(scan.layout(), null).lockFirst(scan.ranges().getFirst().start(), lock);
         }
       });
     }
@@ -439,7 +488,7 @@ public final class TableReader implements Tables {
   /// snapshot to a later version.
   private List<KeyRange> matchingPoints(
       TableLayout layout, List<KeyRange> points, TableAccess access, EvaluationContext context) {
-    ScanAccess stored = storageOf(layout);
+    ScanAccess stored = storageOf(layout, null);
     EntrySource entries = new EntrySource(stored, points, RangeReadOptions.ALL, null).peeking();
     List<Integer> key = Lists.map(layout.rows().parts(), KeyPart::ordinal);
     TableAccess search =

@@ -11,8 +11,8 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.RowLocks.LockedRows;
+import io.halcyon.sql.storage.ScanAccess;
 import io.halcyon.sql.storage.StorageTransaction;
-import io.halcyon.sql.storage.TableStorage;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.scan.EntrySource.Page;
 import io.halcyon.sql.table.scan.MovedRows.Move;
@@ -41,7 +41,7 @@ public final class TableRowLocker implements RowLocker {
   private static final String SAVEPOINT = "row locks";
 
   private final StorageTransaction transaction;
-  private final TableStorage stored;
+  private final ScanAccess stored;
   private final TableLayout layout;
   private final RowLock lock;
   private final DmlLockPolicy policy;
@@ -51,14 +51,11 @@ public final class TableRowLocker implements RowLocker {
   private final List<OutputColumn> outputs;
   private int locked;
   private boolean seesRowsOnce;
-  private boolean detached;
-  // The statement's snapshot, once this locker is detached.
-  private long snapshot;
 
   /// @param access must specify a lock
   TableRowLocker(
       StorageTransaction transaction,
-      TableStorage stored,
+      ScanAccess stored,
       TableLayout layout,
       TableAccess access,
       DmlLockPolicy policy,
@@ -88,13 +85,6 @@ public final class TableRowLocker implements RowLocker {
   }
 
   @Override
-  public void detach() {
-    detached = true;
-    snapshot = transaction.swapSnapshot(0);
-    var _ = transaction.swapSnapshot(snapshot);
-  }
-
-  @Override
   public Locked lock(Batch rows) {
     boolean all = !lock.namedOnly() || policy.locksMoreRows(locked);
     if (!all && !(seesRowsOnce && policy.locksChangedRows())) {
@@ -105,13 +95,7 @@ public final class TableRowLocker implements RowLocker {
     if (!all) {
       return compareWithRead(rows, lockChanged(keys));
     }
-    if (!detached) {
-      return compareWithRead(rows, lockAndRead(keys));
-    }
-    long later = transaction.swapSnapshot(snapshot);
-    List<@Nullable LockedVersion> current = lockAndRead(keys);
-    var _ = transaction.swapSnapshot(later);
-    return compareWithRead(rows, current);
+    return compareWithRead(rows, lockAndRead(keys));
   }
 
   /// As {@link #lockAndRead}, but keeps only the locks of rows that are newer than the snapshot.
@@ -273,20 +257,13 @@ public final class TableRowLocker implements RowLocker {
     if (changed.isEmpty()) {
       return new Locked(left, places, changed);
     }
-    BitSet changedKept = new BitSet();
-    int count = 0;
     for (int row = 0; row < places.length; row++) {
-      boolean ownWrite = detached && changed.get(row) && stored.hasWritten(present.get(row).key);
-      if (!ownWrite) {
-        parts.add(
-            changed.get(row)
-                ? latest.between(slots[row], slots[row] + 1)
-                : left.between(row, row + 1));
-        changedKept.set(count, changed.get(row));
-        places[count++] = places[row];
-      }
+      parts.add(
+          changed.get(row)
+              ? latest.between(slots[row], slots[row] + 1)
+              : left.between(row, row + 1));
     }
-    return new Locked(Batches.concat(parts, outputs), Arrays.copyOf(places, count), changedKept);
+    return new Locked(Batches.concat(parts, outputs), places, changed);
   }
 
   private boolean differs(Batch before, int row, Batch latest, int slot) {

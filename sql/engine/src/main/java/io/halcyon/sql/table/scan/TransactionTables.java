@@ -1,5 +1,6 @@
 package io.halcyon.sql.table.scan;
 
+import io.halcyon.core.command.Command;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -39,8 +40,15 @@ public interface TransactionTables {
   /// Is called before a query locks rows, and may throw an `SqlError`.
   default void onLockingClause(LockStrength strength) {}
 
-  /// Is told of each write that reads can see, with the storage id of its table.
-  default void onWrite(int storage) {}
+  /// Returns the command of the running statement.
+  default long statementCommand() {
+    return Command.LATEST;
+  }
+
+  /// Runs part of the running statement as a command of its own, which sees the earlier parts.
+  default void runAsNewCommand(Runnable work) {
+    work.run();
+  }
 
   /// Returns whether a table counts against a limit on stored bytes.
   default boolean isMetered(TableDescriptor table) {

@@ -28,12 +28,6 @@ public final class BlindWrites {
     nextCheck = check;
   }
 
-  /// Makes the rest of the statement check its keys at once. A blind write would report its error
-  /// only at commit, where a function could not catch it.
-  void onFunctionCall() {
-    nextCheck = UniqueCheck.IMMEDIATE;
-  }
-
   /// Tries to make the absence of unique keys a commit precondition. Returns false if the caller
   /// has to read the keys.
   boolean tryAssumeAbsent(List<KeyClaim> keys) {

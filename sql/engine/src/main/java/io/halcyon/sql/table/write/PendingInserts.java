@@ -1,7 +1,9 @@
 package io.halcyon.sql.table.write;
 
+import io.halcyon.core.command.Command;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.storage.Commands;
 import io.halcyon.sql.storage.LockHints;
 import io.halcyon.sql.storage.LockHints.KeyLock;
 import java.util.ArrayList;
@@ -28,6 +30,7 @@ public final class PendingInserts {
   private static final int STEP_BYTES = 96;
 
   private final LockHints transaction;
+  private final Commands commands;
   private final List<Runnable> steps = new ArrayList<>(0);
   private final List<byte[]> reads = new ArrayList<>(0);
   private final List<KeyLock> locks = new ArrayList<>(0);
@@ -39,7 +42,8 @@ public final class PendingInserts {
   // A failed flush has dropped writes, so every later one fails too, whatever has caught the error.
   private @Nullable RuntimeException failure;
 
-  public PendingInserts(LockHints transaction) {
+  public PendingInserts(LockHints transaction, Commands commands) {
+    this.commands = commands;
     this.transaction = transaction;
   }
 
@@ -93,7 +97,8 @@ public final class PendingInserts {
 
   /// Adds a write behind the pending checks.
   public void write(byte[] key, byte @Nullable [] value, Runnable write) {
-    steps.add(write);
+    Command issued = commands.writing();
+    steps.add(() -> commands.writeAs(issued, write));
     written.add(key);
     bytes += STEP_BYTES + key.length + (value == null ? 0 : value.length);
     if (bytes > BYTES_MAX) {
@@ -151,7 +156,8 @@ public final class PendingInserts {
     flushing = true;
     written.clear();
     try {
-      runSteps();
+      // The checks see all earlier writes, whichever read has caused the flush.
+      var _ = commands.readAsOf(Command.LATEST, this::runSteps);
       discard();
     } catch (RuntimeException e) {
       discard();
@@ -160,7 +166,7 @@ public final class PendingInserts {
     }
   }
 
-  private void runSteps() {
+  private boolean runSteps() {
     if (checks > 1) {
       transaction.prefetch(reads, locks);
     }
@@ -168,6 +174,7 @@ public final class PendingInserts {
     if (checks > 1) {
       transaction.endPrefetch();
     }
+    return true;
   }
 
   /// Drops what is pending, when the top-level statement has ended.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.memory.SpillSpace;
 import io.halcyon.sql.type.Types;
@@ -47,7 +48,9 @@ class PortalRowsTest {
     List<OutputColumn> columns = List.of(new OutputColumn("n", Types.INT8, -1));
     PortalRows rows =
         new PortalRows(
-            new QueryRows(columns, new Numbered()), memory.statement(() -> false), _ -> {});
+            new QueryRows(columns, Executor.withoutTables(), new Numbered()),
+            memory.statement(() -> false),
+            _ -> {});
     rows.materialize();
     return rows;
   }
