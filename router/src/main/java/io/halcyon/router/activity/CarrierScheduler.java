@@ -12,10 +12,10 @@ import jdk.management.VirtualThreadSchedulerMXBean;
 /// (docs/internals/admission-control.md#cpu).
 ///
 /// Sessions are virtual threads, which the JVM never preempts, on one carrier thread per core. When
-/// all carriers are busy, this class starts a virtual thread as a probe. While the probe is not
-/// scheduled, it adds carriers, among which the operating system shares the cores. It removes them
-/// again when they are idle. While the process lacks CPU it probes less often, and keeps spare
-/// carriers instead.
+/// all carriers are busy or a thread is queued, this class starts a virtual thread as a probe.
+/// While the probe is not scheduled, it adds carriers, among which the operating system shares the
+/// cores. It removes them again when they are idle. While the process lacks CPU it probes less
+/// often, and keeps spare carriers instead.
 ///
 /// The carriers belong to the whole process. Runs on an event loop.
 public final class CarrierScheduler implements AutoCloseable {
@@ -83,11 +83,15 @@ public final class CarrierScheduler implements AutoCloseable {
       }
     } else if (carriers < least) {
       SCHEDULER.setParallelism(least);
-    } else if (taken >= carriers) {
-      probeWaits = true;
-      Thread.ofVirtual().name("halcyon-probe").start(() -> probeWaits = false);
-    } else if (carriers > least && taken + 1 < carriers) {
-      SCHEDULER.setParallelism(carriers - 1);
+    } else {
+      if (carriers > least && taken + 1 < carriers) {
+        SCHEDULER.setParallelism(carriers - 1);
+      }
+      // Threads can be queued beside a carrier that has not been started. The probe starts it.
+      if (taken >= carriers || SCHEDULER.getQueuedVirtualThreadCount() > 0) {
+        probeWaits = true;
+        Thread.ofVirtual().name("halcyon-probe").start(() -> probeWaits = false);
+      }
     }
   }
 

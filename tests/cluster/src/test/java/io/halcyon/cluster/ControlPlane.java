@@ -74,7 +74,9 @@ final class ControlPlane implements AutoCloseable {
           1,
           Thread.ofPlatform().daemon().name("test-cluster-control").factory(),
           LocalIoHandler.newFactory());
-  private final ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();
+  // Real nodes do not share the carriers of a router's virtual threads.
+  private final ExecutorService calls =
+      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
   private final List<Server> servers = new ArrayList<>();
 
   ControlPlane(TestNodes nodes) {
