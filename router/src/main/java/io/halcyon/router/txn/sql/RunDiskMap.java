@@ -4,7 +4,6 @@ import io.halcyon.core.command.Command;
 import io.halcyon.core.command.VersionLog;
 import io.halcyon.sql.storage.DiskMap;
 import io.halcyon.txn.record.Key;
-import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.Value;
 import io.halcyon.txn.spill.BufferedWrite;
 import io.halcyon.txn.spill.SpillConfig;
@@ -14,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// A [DiskMap] in the sorted runs that also hold spilled writes.
@@ -34,17 +32,6 @@ final class RunDiskMap implements DiskMap {
   public byte @Nullable [] get(byte[] key) {
     BufferedWrite write = runs.last(new Key(key), Command.LATEST);
     return write == null ? null : value(write);
-  }
-
-  @Override
-  public void forEach(
-      byte[] start,
-      byte @Nullable [] end,
-      SortedMap<byte[], byte[]> newer,
-      BiConsumer<byte[], byte[]> visitor) {
-    Span span = new Span(new Key(start), end == null ? null : new Key(end));
-    runs.within(span, false, writes(newer).iterator())
-        .forEachRemaining(write -> visitor.accept(write.key().bytes(), value(write)));
   }
 
   @Override

@@ -29,6 +29,12 @@ public record CallOrder(@Nullable Routines routines, boolean rowByRow, boolean c
         || changesSettings(expressions);
   }
 
+  /// Like {@link #mattersTo}, if other statements may run between the rows.
+  boolean mattersToCursor(List<? extends @Nullable BoundExpression> expressions) {
+    return mattersTo(expressions)
+        || (routines != null && routines.mayReadSettings(UserCalls.in(expressions)));
+  }
+
   boolean changesSettings(List<? extends @Nullable BoundExpression> expressions) {
     return changesSettings
         && (VolatileCalls.in(expressions).callsSetConfig()

@@ -100,7 +100,7 @@ public final class Executor implements EvaluationContext.Subqueries {
   /// Limits the batches from which an operator evaluates expressions, if the moment of their calls
   /// matters.
   BatchSource inCallOrder(BatchSource input, List<? extends @Nullable BoundExpression> evaluated) {
-    return callOrder.mattersTo(evaluated)
+    return callOrder.mattersToCursor(evaluated)
         ? BatchSources.sliced(input, () -> rowByRow ? 1 : Math.clamp(demand, 1, Batch.ROWS))
         : input;
   }

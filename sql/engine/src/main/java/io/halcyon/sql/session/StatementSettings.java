@@ -12,7 +12,9 @@ import java.util.List;
 /// thread.
 ///
 /// @param initial the settings with which the statement began
-record StatementSettings(Settings settings, ParsedSettings initial) implements CurrentSettings {
+/// @param callers as {@link Settings#callers} were then
+record StatementSettings(Settings settings, ParsedSettings initial, List<SecurityContext> callers)
+    implements CurrentSettings {
   @Override
   public ZoneId zone() {
     return settings.parsed().zone();
@@ -28,9 +30,12 @@ record StatementSettings(Settings settings, ParsedSettings initial) implements C
     return settings.parsed().extraFloatDigits();
   }
 
+  /// A cursor that a `SECURITY DEFINER` function has returned shows the role that fetches from it.
   @Override
   public String user() {
-    return trusted().securityContext().user();
+    ParsedSettings now = settings.parsed();
+    boolean returned = !isDefiner(now) || callers.contains(now.securityContext());
+    return (returned ? now : trusted()).securityContext().user();
   }
 
   @Override
@@ -44,7 +49,7 @@ record StatementSettings(Settings settings, ParsedSettings initial) implements C
   }
 
   /// A cursor can be passed into or out of a `SECURITY DEFINER` function. It keeps its privileges,
-  /// so the other side must not choose its identity, or what its names mean.
+  /// so the other side must not choose what its names mean, nor lend it the function's identity.
   private ParsedSettings trusted() {
     ParsedSettings now = settings.parsed();
     return (isDefiner(now) || isDefiner(initial))

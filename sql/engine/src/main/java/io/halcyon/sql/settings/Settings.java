@@ -39,6 +39,7 @@ public final class Settings {
   private final String user;
   // Overrides the session's security context while a function runs as another user.
   private @Nullable SecurityContext securityContextOverride;
+  private List<SecurityContext> callers = List.of();
   private Predicate<SecurityContext> superuser = _ -> false;
   private final Map<String, String> initial = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   // The current values. Transactions copy this map, so it contains an ignored setting only once
@@ -291,9 +292,18 @@ public final class Settings {
     return ParsedSettings.identities(user, get(SetRole.AUTHORIZATION), get(SetRole.SETTING));
   }
 
+  /// Returns the contexts of the enclosing calls of {@link #runAs}, without the innermost.
+  public List<SecurityContext> callers() {
+    return callers;
+  }
+
   /// Runs `work` in the given security context, regardless of the session's role.
   public <R extends @Nullable Object> R runAs(SecurityContext securityContext, Supplier<R> work) {
     SecurityContext outer = securityContextOverride;
+    List<SecurityContext> outerCallers = callers;
+    if (outer != null && !callers.contains(outer)) {
+      callers = Stream.concat(callers.stream(), Stream.of(outer)).toList();
+    }
     securityContextOverride =
         new SecurityContext(
             securityContext.user(), get(SetRole.AUTHORIZATION), securityContext.reason(), user);
@@ -302,6 +312,7 @@ public final class Settings {
       return work.get();
     } finally {
       securityContextOverride = outer;
+      callers = outerCallers;
       parsed = null;
     }
   }

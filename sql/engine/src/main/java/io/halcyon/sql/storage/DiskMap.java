@@ -1,7 +1,6 @@
 package io.halcyon.sql.storage;
 
 import java.util.SortedMap;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// A sorted map in temporary files, for a statement's per-row state. Its files are deleted when the
@@ -13,16 +12,6 @@ public interface DiskMap extends AutoCloseable {
   void putAll(SortedMap<byte[], byte[]> entries);
 
   byte @Nullable [] get(byte[] key);
-
-  /// Visits a range in key order.
-  ///
-  /// @param end the exclusive end; null for none
-  /// @param newer further entries of the range, which override those with the same keys
-  void forEach(
-      byte[] start,
-      byte @Nullable [] end,
-      SortedMap<byte[], byte[]> newer,
-      BiConsumer<byte[], byte[]> visitor);
 
   @Override
   void close();

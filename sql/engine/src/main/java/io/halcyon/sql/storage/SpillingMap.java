@@ -2,9 +2,7 @@ package io.halcyon.sql.storage;
 
 import java.util.Arrays;
 import java.util.NavigableMap;
-import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// A sorted map that spills its entries to a transaction's [DiskMap] when it grows large. Owned by
@@ -49,27 +47,6 @@ public final class SpillingMap implements AutoCloseable {
 
   public boolean contains(byte[] key) {
     return get(key) != null;
-  }
-
-  /// Visits all entries in key order.
-  public void forEach(BiConsumer<byte[], byte[]> visitor) {
-    forEach(NOTHING, null, visitor);
-  }
-
-  /// @param end the exclusive end; null for none
-  public void forEach(byte[] start, byte @Nullable [] end, BiConsumer<byte[], byte[]> visitor) {
-    SortedMap<byte[], byte[]> newer =
-        end == null ? recent.tailMap(start) : recent.subMap(start, end);
-    if (spilled == null) {
-      newer.forEach(visitor);
-    } else {
-      spilled.forEach(start, end, newer, visitor);
-    }
-  }
-
-  /// Returns the size of the keys and values in memory.
-  public long memoryBytes() {
-    return recentBytes;
   }
 
   /// Removes all entries. The map can be used again.

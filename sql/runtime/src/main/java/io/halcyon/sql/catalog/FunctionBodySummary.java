@@ -14,7 +14,8 @@ import java.util.Set;
 ///
 /// @param calls all names that precede a parenthesis
 public record FunctionBodySummary(Reach reach, Set<String> calls) {
-  private static final Set<String> READING = Set.of("table", "fetch", "move");
+  private static final Set<String> FETCHING = Set.of("fetch", "move");
+  private static final Set<String> BEFORE_STATEMENT = Set.of(";", "begin", "then", "else", "loop");
   private static final Set<String> WRITING =
       Set.of(
           "insert",
@@ -65,7 +66,7 @@ public record FunctionBodySummary(Reach reach, Set<String> calls) {
     TokenList tokens = Lexer.scan(body);
     Reach reach = Reach.NONE;
     Set<String> calls = new HashSet<>();
-    String before = "";
+    String before = ";";
     // The word before each open parenthesis, the innermost first.
     Deque<String> opened = new ArrayDeque<>();
     for (int i = 0; i + 1 < tokens.count(); i++) {
@@ -85,9 +86,11 @@ public record FunctionBodySummary(Reach reach, Set<String> calls) {
               || (!opened.isEmpty() && TAKING_FROM.contains(opened.getFirst()));
       // `NEW.comment` is a column.
       boolean plain = !before.equals(".");
-      if (plain && WRITING.contains(word)) {
+      // The query of the cursor may call a function that writes.
+      boolean fetches = FETCHING.contains(word) && BEFORE_STATEMENT.contains(before);
+      if (fetches || (plain && WRITING.contains(word))) {
         reach = Reach.WRITES;
-      } else if (plain && (READING.contains(word) || (word.equals("from") && !separates))) {
+      } else if (plain && (word.equals("table") || (word.equals("from") && !separates))) {
         reach = reach.max(Reach.READS);
       }
       if (!word.isEmpty()

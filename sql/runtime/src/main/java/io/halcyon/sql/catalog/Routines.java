@@ -38,6 +38,7 @@ public final class Routines {
   private final Map<Integer, List<Integer>> inRows = new ConcurrentHashMap<>();
 
   private final Map<Integer, Boolean> seeingEarlierRows = new ConcurrentHashMap<>();
+  private final Map<Integer, Boolean> readingSettings = new ConcurrentHashMap<>();
   private final Map<Integer, Boolean> changingSettings = new ConcurrentHashMap<>();
 
   Routines(CatalogSnapshot catalog) {
@@ -169,6 +170,11 @@ public final class Routines {
   /// Returns whether a function may call `currval` or the like, directly or transitively.
   public boolean readsSequences(int id) {
     return callsAny(id, VolatileCalls.SEQUENCE_READERS);
+  }
+
+  /// Returns whether any of the functions may call `current_setting`, directly or transitively.
+  public boolean mayReadSettings(Collection<Integer> ids) {
+    return anyReaches(ids, readingSettings, each -> each.calls().contains("current_setting"));
   }
 
   /// Returns whether a function may read a sequence or call `nextval`.

@@ -291,6 +291,9 @@ final class Compiler {
     CallTypes callTypes = new CallTypes(types, call.type(), call.variadicArray());
     Kernel kernel = Kernels.of(call.function(), callTypes);
     List<Node> arguments = compileAll(call.arguments());
+    if (call.function().builtInName().equals("set_config")) {
+      return new RowByRowNode(new CallNode(kernel, arguments), call.type().physicalType());
+    }
     return templateSlots != null && Kernels.cachesValues(call.function())
         ? perExecution((_, _) -> new CallNode(Kernels.of(call.function(), callTypes), arguments))
         : new CallNode(kernel, arguments);

@@ -69,10 +69,11 @@ record DmlSource(
     if (!isRowByRow()) {
       return SpooledRows.of(dml.source(), executor, context, progress).consume();
     }
+    VolatileCalls calls = VolatileCalls.in(dml.source());
     boolean alternates =
-        !VolatileCalls.in(dml.source()).isEmpty()
+        !calls.isEmpty()
             || !UserCalls.in(dml.source()).isEmpty()
-            || executor.callOrder().changesSettings()
+            || (executor.callOrder().changesSettings() && calls.mayReadSettings())
             || DeterminismAnalyzer.readsDmlResults(dml.source());
     return BatchSources.sliced(
         alternates

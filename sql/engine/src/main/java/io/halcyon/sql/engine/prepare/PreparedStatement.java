@@ -533,6 +533,9 @@ public record PreparedStatement(
 
   /// Returns how far the order of the statement's calls can be observed.
   public CallOrder callOrder() {
+    if (bound instanceof OfExplain(var explained, _)) {
+      return explained.callOrder();
+    }
     boolean changesSettings = has(CHANGES_SETTINGS, this::changesSettings);
     if (catalog.routines().isEmpty() && !changesSettings) {
       return CallOrder.ANY;
@@ -549,7 +552,7 @@ public record PreparedStatement(
             dml ->
                 plans.volatileCalls(dml.source()).callsSetConfig()
                     || VolatileCalls.in(dml.computed()).callsSetConfig())
-        || (!catalog.routines().isEmpty() && callsItself(catalog.routines()::mayChangeSettings));
+        || (!catalog.routines().isEmpty() && calls(catalog.routines()::mayChangeSettings));
   }
 
   /// The triggers of a single operation alternate with its writes anyway.

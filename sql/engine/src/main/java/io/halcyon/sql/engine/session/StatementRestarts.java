@@ -45,7 +45,7 @@ final class StatementRestarts {
     if (statement.modifiesRows()) {
       return new StatementRestarts(scope, transaction, inputs, start).open();
     }
-    return statement.locksRows() || (statement.usesCachedTables() && statement.isQuery())
+    return statement.isQuery() && (statement.locksRows() || statement.usesCachedTables())
         ? new StatementRestarts(scope, transaction, inputs, start).new RestartableQuery()
         : start.get();
   }

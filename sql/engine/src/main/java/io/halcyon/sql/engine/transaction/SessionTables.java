@@ -137,7 +137,7 @@ public final class SessionTables implements DdlTransaction.Storages {
   @Override
   public long statementCommand() {
     StatementStack stack = transaction.statementStack();
-    return stack.isEmpty() ? Command.LATEST : stack.innermost().command();
+    return stack.isEmpty() ? Command.LATEST : stack.innermost().firstCommand;
   }
 
   @Override

@@ -30,6 +30,9 @@ public final class StatementFrame {
   /// The command as of which it reads; 0 unless it is open.
   long command;
 
+  /// The command with which it began. Its foreign key actions read as of later ones.
+  long firstCommand;
+
   /// Its snapshot, saved while the function that it called uses newer ones.
   @Nullable Long snapshotOfCaller;
 

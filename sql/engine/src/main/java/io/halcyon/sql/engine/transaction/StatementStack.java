@@ -45,6 +45,7 @@ public final class StatementStack {
         caller != null && caller.sharesViewWithCallee()
             ? caller.command
             : commands.next(running.size() + 1);
+    statement.firstCommand = statement.command;
     commands.retain(statement.command);
   }
 

@@ -1,11 +1,14 @@
 package io.halcyon.sql.table.dml;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Constraint.ActionKind;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.Routines;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
 import io.halcyon.sql.context.SessionContext;
@@ -126,13 +129,22 @@ final class ReferentialActions {
       case NO_ACTION -> removed.forEach(foreignKeys::schedule);
       case RESTRICT -> foreignKeys.requireNoChildren(removed, false);
       case CASCADE, SET_NULL, SET_DEFAULT ->
-          ReferencingRowFinder.groupByScan(removed)
+          (isObserved(child)
+                  ? Lists.map(removed, List::of)
+                  : ReferencingRowFinder.groupByScan(removed))
               .forEach(checks -> applyAction(checks, findChildren(checks), action, set, null));
     }
     if (action == ActionKind.SET_DEFAULT) {
       // The default may equal the parent key that was just removed.
       removed.forEach(foreignKeys::checkAtStatementEnd);
     }
+  }
+
+  /// Returns whether functions could tell that the action for each parent is a statement of its
+  /// own.
+  private boolean isObserved(TableDescriptor child) {
+    Routines routines = tableModifier.catalog().routines();
+    return Lists.any(routines.betweenRows(child), id -> routines.of(id).reach() != Reach.NONE);
   }
 
   /// Runs `ON UPDATE CASCADE`. Keys may shift or swap within one batch. If another parent has taken
@@ -215,7 +227,9 @@ final class ReferentialActions {
     if (found.isEmpty() && child.triggers().isEmpty()) {
       return;
     }
-    Runnable change = () -> change(check, found, action, chosen, replacement);
+    Runnable change =
+        () ->
+            tableModifier.runAsNewCommand(() -> change(check, found, action, chosen, replacement));
     if (deletes && !triggered) {
       // No expression is evaluated.
       change.run();

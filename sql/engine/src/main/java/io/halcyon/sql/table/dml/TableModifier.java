@@ -248,11 +248,16 @@ public final class TableModifier {
     currentStatement.release();
   }
 
-  /// Runs a foreign key action, which sees the statement's writes.
+  /// Runs a foreign key action, which sees the rows that it may have waited for.
   void runAction(Runnable action) {
     refreshSnapshot();
     currentStatement.actionsOfLastRows = 0;
-    storage.runAsNewCommand(() -> currentStatement.cascade(action));
+    currentStatement.cascade(action);
+  }
+
+  /// See {@link TransactionTables#runAsNewCommand}.
+  void runAsNewCommand(Runnable work) {
+    storage.runAsNewCommand(work);
   }
 
   /// Suspends the current statement and runs nested statements, such as those of a function.

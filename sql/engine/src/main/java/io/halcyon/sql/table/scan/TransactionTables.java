@@ -40,7 +40,7 @@ public interface TransactionTables {
   /// Is called before a query locks rows, and may throw an `SqlError`.
   default void onLockingClause(LockStrength strength) {}
 
-  /// Returns the command of the running statement.
+  /// Returns the command with which the running statement began.
   default long statementCommand() {
     return Command.LATEST;
   }

@@ -102,11 +102,14 @@ class UserFunctionsTest {
 
   @Test
   void aStatementDoesNotReadWhatItsOwnFunctionsWrite() {
-    fails(
-        session,
-        "select bump(id + 1), (select n from t u where u.id = t.id + 1 limit 1) from t",
-        "0A000");
-    assertUnchanged();
+    assertThat(
+            session
+                .run(
+                    "select bump(id + 1), (select n from t u where u.id = t.id + 1 limit 1) = id + 1 from t where id < 3")
+                .stream()
+                .map(row -> row.split(",", -1)[1]))
+        .containsExactly("t", "t");
+    session.run("update t set n = id");
 
     assertThat(
             session.run(
@@ -115,8 +118,8 @@ class UserFunctionsTest {
   }
 
   @Test
-  void whatIsNotVolatileChangesNothingThroughOthers() {
-    session.run("create function calm() returns int stable return bump(1)");
+  void whatIsImmutableChangesNothingThroughOthers() {
+    session.run("create function calm() returns int immutable return bump(1)");
     fails(session, "select calm()", "0A000");
     assertUnchanged();
   }
