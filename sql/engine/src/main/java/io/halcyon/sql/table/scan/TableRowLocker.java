@@ -78,6 +78,13 @@ public final class TableRowLocker implements RowLocker {
   /// @param asRead whether the row counts as unchanged regardless of its value
   private record LockedVersion(byte[] key, byte[] value, boolean asRead) {}
 
+  /// @param place the row's position among those that are being locked
+  private record MovedRow(int place, Move move) {
+    byte[] key() {
+      return move.to();
+    }
+  }
+
   /// Declares that no row is passed twice, as it can be by a join.
   TableRowLocker seeingRowsOnce() {
     seesRowsOnce = true;
@@ -153,6 +160,7 @@ public final class TableRowLocker implements RowLocker {
     if (!changed.isEmpty() && readCommitted) {
       List<@Nullable Move> moves =
           MovedRows.sinceSnapshot(transaction, layout.table(), Lists.map(changed, keys::get));
+      List<MovedRow> moved = new ArrayList<>();
       for (int i = 0; i < changed.size(); i++) {
         Move move = moves.get(i);
         int row = changed.get(i);
@@ -160,11 +168,13 @@ public final class TableRowLocker implements RowLocker {
           // Either of the rows that had the key may have moved.
           throw MovedRows.cannotFollow();
         } else if (move != null) {
-          current.set(row, follow(move));
+          current.set(row, null);
+          moved.add(new MovedRow(row, move));
         } else if (taken.reinserted()[row]) {
           current.set(row, null);
         }
       }
+      follow(moved, current);
     }
     return current;
   }
@@ -192,44 +202,65 @@ public final class TableRowLocker implements RowLocker {
         layout.rows(), new Page(List.of(key), List.of(value), null), layout.keyColumns());
   }
 
-  /// Follows a row to its new primary key and locks it. Returns null if the row is skipped or was
-  /// deleted.
+  /// Follows rows to their new primary keys, locks them, and puts their versions into `current`,
+  /// except for those that are skipped or were deleted. All rows take each step together.
   ///
-  /// @throws SqlError 40001 if the row cannot be distinguished from another row that has used one
-  ///   of its keys
-  private @Nullable LockedVersion follow(Move first) {
-    Move move = first;
-    for (int moves = 0; moves < MOVES_FOLLOWED_MAX; moves++) {
-      if (move.to().length == 0) {
+  /// @throws SqlError 40001 if a row cannot be distinguished from another row that has used one of
+  ///   its keys
+  private void follow(List<MovedRow> moved, List<@Nullable LockedVersion> current) {
+    List<MovedRow> left = moved;
+    for (int moves = 0; !left.isEmpty(); moves++) {
+      if (moves == MOVES_FOLLOWED_MAX) {
+        throw MovedRows.cannotFollow();
+      }
+      if (Lists.any(left, row -> row.key().length == 0)) {
         throw new SqlError(
             SqlState.SERIALIZATION_FAILURE,
             "tuple to be locked was already moved to another partition due to concurrent update");
       }
-      if (MovedRows.isDeletion(layout.table(), move)) {
-        return null;
-      }
-      List<byte[]> key = List.of(move.to());
-      LockedRows taken = stored.lockRows(key, lock);
-      if (taken.skipped()[0]) {
-        return null;
-      }
-      if (taken.reinserted()[0]) {
-        break;
-      }
-      byte[] value = taken.values().getFirst();
-      Move next = MovedRows.sinceSnapshot(transaction, layout.table(), key).getFirst();
-      boolean sameTransaction = next != null && next.transaction() == move.transaction();
-      if (next != null && (sameTransaction ? next.follows(move) : value == null)) {
-        move = next;
-      } else if (value == null) {
-        return null;
-      } else if (sameTransaction || (next == null && stored.peek(key).getFirst() == null)) {
-        return new LockedVersion(move.to(), value, false);
-      } else {
-        break;
+      left = Lists.filter(left, row -> !MovedRows.isDeletion(layout.table(), row.move));
+      left = left.isEmpty() ? left : followOneMove(left, current);
+    }
+  }
+
+  /// Returns the rows that have moved further.
+  private List<MovedRow> followOneMove(List<MovedRow> rows, List<@Nullable LockedVersion> current) {
+    LockedRows taken = stored.lockRows(Lists.map(rows, MovedRow::key), lock);
+    List<Integer> held =
+        IntStream.range(0, rows.size()).filter(i -> !taken.skipped()[i]).boxed().toList();
+    if (held.isEmpty()) {
+      return List.of();
+    }
+    if (Lists.any(held, i -> taken.reinserted()[i])) {
+      throw MovedRows.cannotFollow();
+    }
+    Iterator<@Nullable Move> later =
+        MovedRows.sinceSnapshot(
+                transaction, layout.table(), Lists.map(held, i -> rows.get(i).key()))
+            .iterator();
+    List<MovedRow> further = new ArrayList<>();
+    // If one of these keys had a row in the snapshot, it may still be that row's.
+    List<byte[]> mustBeNew = new ArrayList<>();
+    for (int i : held) {
+      MovedRow row = rows.get(i);
+      byte[] value = taken.values().get(i);
+      Move next = later.next();
+      boolean sameTransaction = next != null && next.transaction() == row.move.transaction();
+      if (next != null && (sameTransaction ? next.follows(row.move) : value == null)) {
+        further.add(new MovedRow(row.place, next));
+      } else if (value != null) {
+        if (next == null) {
+          mustBeNew.add(row.key());
+        } else if (!sameTransaction) {
+          throw MovedRows.cannotFollow();
+        }
+        current.set(row.place, new LockedVersion(row.key(), value, false));
       }
     }
-    throw MovedRows.cannotFollow();
+    if (!mustBeNew.isEmpty() && stored.peek(mustBeNew).stream().anyMatch(Objects::nonNull)) {
+      throw MovedRows.cannotFollow();
+    }
+    return further;
   }
 
   private Locked compareWithRead(Batch rows, List<@Nullable LockedVersion> current) {
