@@ -25,6 +25,7 @@ import io.halcyon.router.dispatch.BlockingShardClient;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.halcyon.rpc.memory.MessageReservation;
+import io.halcyon.sql.context.PageEnds;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.fragment.PageCounts;
 import io.halcyon.sql.monitor.FanOut;
@@ -64,6 +65,9 @@ public final class RunningScan implements ShardScan {
   /// How often a shard may respond `NotOwner` before a newer ring names the new owner.
   private static final int REFUSALS_MAX = 50;
 
+  /// Beyond this size, the parts of a repeated page count as pages, because callers hold them.
+  private static final int REPEATED_BYTES_MAX = 16 * BulkAccess.PAGE_BYTES;
+
   /// Orders resume keys. An empty one stands for the end of the range.
   private static final Comparator<ByteString> END_ORDER =
       Comparator.comparing(ByteString::isEmpty)
@@ -86,6 +90,10 @@ public final class RunningScan implements ShardScan {
   private @Nullable PageSizer sizer;
   private ByteString end;
   private boolean repeatableOrder;
+  private @Nullable PageEnds pageEnds;
+  // What is left of an earlier attempt's page, and the output of that page so far.
+  private @Nullable Part restOfPage;
+  private long repeatedBytes;
   private boolean divisible;
   private volatile @Nullable Subranges subranges;
   private volatile boolean cancelled;
@@ -125,6 +133,10 @@ public final class RunningScan implements ShardScan {
     int refusals;
 
     int retries;
+
+    /// The end of the last request, if that is before the end of the range.
+    @Nullable ByteString shortenedTo;
+
     @Nullable CompletableFuture<CallResult> inFlight;
 
     /// A response that has arrived before its turn.
@@ -173,6 +185,30 @@ public final class RunningScan implements ShardScan {
   }
 
   @Override
+  public void repeatPages(@Nullable PageEnds ends) {
+    pageEnds = repeatableOrder ? ends : null;
+  }
+
+  @Override
+  public boolean isWithinPage() {
+    return restOfPage != null && repeatedBytes < REPEATED_BYTES_MAX;
+  }
+
+  /// Returns where an earlier attempt has ended the part's next page; null if none has read it.
+  private @Nullable ByteString earlierEnd(Part part) {
+    byte[] key = pageEnds == null ? null : pageEnds.after(part.shard, part.start.toByteArray());
+    if (key == null) {
+      return null;
+    }
+    ByteString earlier = ByteString.copyFrom(key);
+    return END_ORDER.compare(earlier, end) < 0 ? earlier : end;
+  }
+
+  private ByteString endOf(Page page) {
+    return page.resume().isEmpty() ? end : page.resume();
+  }
+
+  @Override
   public void sharePages(int pageRows, IntFunction<byte[]> fragments) {
     sizer = PageSizer.reserve(heldMemory, spec.shards(), pageRows, fragments);
   }
@@ -193,14 +229,16 @@ public final class RunningScan implements ShardScan {
   }
 
   private void requestPage(Part part, @Nullable MessageReservation reservation) {
+    ByteString earlier = earlierEnd(part);
+    part.shortenedTo = end.equals(earlier) ? null : earlier;
     ShardFragmentRequest.Builder request =
         ShardFragmentRequest.newBuilder()
             .setStart(part.start)
-            .setEnd(end)
+            .setEnd(earlier == null ? end : earlier)
             .setReadTimestamp(spec.readAt())
             .setFollowerRead(spec.followerRead())
             .setBulk(spec.isBulk().getAsBoolean())
-            .setDivisible(divisible)
+            .setDivisible(divisible && earlier == null)
             .addAllWrites(part.writes)
             .setShards(spec.shards())
             .setFragment(sizer == null ? spec.fragment() : sizer.fragment());
@@ -222,6 +260,21 @@ public final class RunningScan implements ShardScan {
             (result, failure) -> responses.add(new ShardResponse(part, result, failure)));
   }
 
+  /// Requests a page that comes before all other requested pages.
+  private void requestFirst(Part part, @Nullable MessageReservation reservation) {
+    requestPage(part, reservation);
+    requested.addFirst(requested.removeLast());
+  }
+
+  /// Requests a page again. In a repeatable order, the part keeps its turn.
+  private void retry(Part part, @Nullable MessageReservation reservation) {
+    if (repeatableOrder) {
+      requestFirst(part, reservation);
+    } else {
+      unrequested.add(part);
+    }
+  }
+
   @Override
   public byte @Nullable [] next() {
     while (!isFinished()) {
@@ -234,14 +287,16 @@ public final class RunningScan implements ShardScan {
         subranges = null;
         continue;
       }
+      boolean continued = restOfPage != null;
       prefetch();
       Page page = page();
       if (page.isDivision()) {
         divide(page);
         continue;
       }
-      continueAfter(page);
-      if (report(page)) {
+      repeatedBytes = (continued ? repeatedBytes : 0) + page.bytes();
+      continueTurn(page);
+      if (report(page) || continued) {
         return page.response.getOutput().toByteArray();
       }
     }
@@ -250,14 +305,27 @@ public final class RunningScan implements ShardScan {
 
   /// Returns whether {@link #next} is known to have no more pages.
   boolean isFinished() {
-    return subranges == null && requested.isEmpty() && unrequested.isEmpty();
+    return subranges == null && restOfPage == null && requested.isEmpty() && unrequested.isEmpty();
+  }
+
+  /// A shard keeps its turn until it reaches the end of the earlier attempt's page.
+  private void continueTurn(Page page) {
+    ByteString earlier = earlierEnd(page.part);
+    if (earlier != null && !earlier.equals(endOf(page))) {
+      restOfPage = page.part.from(page.resume());
+      return;
+    }
+    if (earlier == null && pageEnds != null) {
+      pageEnds.add(page.part.shard, endOf(page).toByteArray());
+    }
+    continueAfter(page);
   }
 
   /// What follows the subranges is requested after them, when the shard can divide it again.
   private void divide(Page page) {
     List<ByteString> bounds = new ArrayList<>(List.of(page.part.start));
     bounds.addAll(page.response.getBoundariesList());
-    bounds.add(page.resume().isEmpty() ? end : page.resume());
+    bounds.add(endOf(page));
     Subranges divided =
         new Subranges(
             bounds, page.response.getParallelism(), (from, to) -> subrange(page.part, from, to));
@@ -271,6 +339,7 @@ public final class RunningScan implements ShardScan {
   private RunningScan subrange(Part whole, ByteString from, ByteString to) {
     RunningScan scan = new RunningScan(spec, to);
     scan.repeatableOrder = repeatableOrder;
+    scan.pageEnds = pageEnds;
     scan.onPage = counts -> onPage.accept(counts);
     scan.unrequested.add(whole.from(from));
     scan.prefetch();
@@ -375,11 +444,12 @@ public final class RunningScan implements ShardScan {
   private Page page() {
     while (true) {
       MessageReservation reservation = spec.reservations().get();
-      if (requested.isEmpty()) {
+      if (restOfPage != null || requested.isEmpty()) {
         if (reservation != null) {
           reservation.markUnused();
         }
-        requestPage(unrequested.remove(), reservation);
+        requestFirst(restOfPage == null ? unrequested.remove() : restOfPage, reservation);
+        restOfPage = null;
       }
       ShardResponse answered = RunningStatement.during(Phase.READ, this::take);
       requested.remove(answered.part);
@@ -395,7 +465,7 @@ public final class RunningScan implements ShardScan {
         if (answered.part == null || !(e.failure() instanceof Failure.NotOwner)) {
           throw e;
         }
-        reassign(answered.part);
+        reassign(answered.part, reservation);
       }
       prefetch();
     }
@@ -419,34 +489,39 @@ public final class RunningScan implements ShardScan {
     if (page.getBlockingCount() > 0) {
       spec.meter().recordRetry();
       unblock(part, page);
-      if (repeatableOrder) {
-        // The part keeps its turn.
-        requestPage(part, reservation);
-        requested.addFirst(requested.removeLast());
-      } else {
-        unrequested.add(part);
-      }
+      retry(part, reservation);
       return null;
     }
     part.retries = 0;
+    if (part.shortenedTo != null && page.getResume().isEmpty()) {
+      page = page.toBuilder().setResume(part.shortenedTo).build();
+    }
+    Page received = new Page(part, page);
+    ByteString earlier = earlierEnd(part);
+    // The first pages are requested before their earlier ends are known.
+    if (earlier != null
+        && (received.isDivision() || END_ORDER.compare(endOf(received), earlier) > 0)) {
+      retry(part, reservation);
+      return null;
+    }
     int bytes = page.getOutput().size();
     spec.meter().recordBytes(bytes);
     if (reservation != null && bytes > MessageMemoryPool.SMALL_BYTES) {
       reservation.markUnused();
       reservation.forceReserve(bytes);
     }
-    return new Page(part, page);
+    return received;
   }
 
   /// Reassigns the rest of a part to the shards that own its tokens now.
-  private void reassign(Part part) {
+  private void reassign(Part part, @Nullable MessageReservation reservation) {
     spec.meter().recordRetry();
     ShardMap map = spec.calls().mapAfter(part.refusals++);
     if (map.epoch() == part.map.epoch()) {
       if (part.refusals > REFUSALS_MAX) {
         throw new HalcyonException(new Failure.Unavailable("the hash ring keeps changing"));
       }
-      unrequested.add(part);
+      retry(part, reservation);
       return;
     }
     TokenSet left = part.tokens == null ? part.map.tokensOf(part.shard) : part.tokens;
@@ -538,6 +613,7 @@ public final class RunningScan implements ShardScan {
         part.inFlight.cancel(false);
       }
     }
+    restOfPage = null;
     requested.clear();
     unrequested.clear();
     held.clear();

@@ -7,9 +7,11 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The time of all routers and nodes of a [TestCluster], and their timers.
 ///
@@ -19,10 +21,14 @@ public final class TestClock implements PhysicalClock {
   private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
   private static final long STALL_NANOS_MAX = 2 * POLL_NANOS;
   private static final long STEP_NANOS = Duration.ofMillis(50).toNanos();
+  private static final StackWalker CALLERS =
+      StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
   record Timer(long dueNanos, long order, Runnable handOver) {}
 
   private volatile long originMicros = SystemClock.INSTANCE.wallMicros();
+  private volatile @Nullable Class<?> hurried;
+  private final AtomicLong hurriedNanos = new AtomicLong();
   private final PendingTasks pending;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
@@ -56,6 +62,9 @@ public final class TestClock implements PhysicalClock {
 
   @Override
   public long monotonicNanos() {
+    if (hurried != null && hurried == CALLERS.getCallerClass()) {
+      return hurriedNanos.addAndGet(Duration.ofSeconds(1).toNanos());
+    }
     lock.lock();
     try {
       long real = SystemClock.INSTANCE.monotonicNanos();
@@ -65,6 +74,12 @@ public final class TestClock implements PhysicalClock {
     } finally {
       lock.unlock();
     }
+  }
+
+  /// Lets a second pass between any two readings of [#monotonicNanos] by one class, so that all its
+  /// time slices end at once. Null ends that.
+  public void hurry(@Nullable Class<?> reader) {
+    hurried = reader;
   }
 
   /// Stops the time, and with it all heartbeats, timeouts and retries, except in [#advance].

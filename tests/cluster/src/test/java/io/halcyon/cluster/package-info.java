@@ -25,6 +25,7 @@
 /// | change a leader | `moveLeader` keeps the locks, `failOver` loses them |
 /// | count | `costs().measure`; `network().record` also sees scans, retries and bytes |
 /// | reach a timeout | `clock().advance`, `jump`, `pause` |
+/// | end each pushed-down page on time | `clock().hurry(Fragments.class)` |
 /// | skew a router's clock | `router().offsetClock` |
 /// | run the routers' periodic work | `startBackgroundWork()` |
 ///

@@ -61,7 +61,7 @@ import org.jspecify.annotations.Nullable;
 /// Calls block on the store. Thread-safe.
 public final class Fragments {
   /// A page ends at the latest with the batch in which this time has elapsed, since expressions can
-  /// be arbitrarily expensive. That can change the order of rows, and so fail a replay.
+  /// be arbitrarily expensive.
   private static final Duration SLICE = Duration.ofMillis(200);
 
   private final ReplicaRole role;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.storage;
 
+import io.halcyon.sql.context.PageEnds;
 import io.halcyon.sql.fragment.PageCounts;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -12,6 +13,18 @@ public interface ShardScan extends AutoCloseable {
   /// Returns the encoded result of another page, in no particular order; null when there are no
   /// more.
   byte @Nullable [] next();
+
+  /// Makes {@link #next} end its pages where an earlier attempt did, and record the ends of further
+  /// pages. Call it before reading.
+  ///
+  /// @param ends null if the scan is never replayed
+  default void repeatPages(@Nullable PageEnds ends) {}
+
+  /// Returns whether {@link #next} has returned only a part of an earlier attempt's page, and
+  /// continues with the rest, which may be empty.
+  default boolean isWithinPage() {
+    return false;
+  }
 
   /// Lets the scan shrink its pages, so that those that {@link #nextLowest} holds do not grow with
   /// the number of shards or of such scans. Call it before reading.

@@ -38,7 +38,11 @@ public final class RecordedInputs {
   public static final class Recording {
     private Map<Object, Values> numbers = Map.of();
     private Map<Object, Object> objects = Map.of();
+    private int scans;
   }
+
+  /// Names a pushed-down scan by the number of those that the attempt's statement began before it.
+  private record Scan(int number) {}
 
   /// The values of one source, and how many of them the current attempt has taken.
   private static final class Values {
@@ -69,6 +73,7 @@ public final class RecordedInputs {
   /// Begins an attempt of a statement, which lasts until {@link #end}.
   public void begin(Recording recording) {
     recording.numbers.values().forEach(values -> values.taken = 0);
+    recording.scans = 0;
     current = recording;
   }
 
@@ -190,6 +195,14 @@ public final class RecordedInputs {
     long[] words = new long[count];
     ByteBuffer.wrap(Randomness.secret(count * Long.BYTES)).asLongBuffer().get(words);
     return words;
+  }
+
+  /// Returns the page ends of the statement's next pushed-down scan; null if it is not recorded.
+  public @Nullable PageEnds nextScan() {
+    return current == null
+        ? null
+        : resolve(
+            new Scan(current.scans++), PageEnds.class, _ -> 0, () -> new PageEnds(this::reserve));
   }
 
   /// Returns what a name meant to the statement's first attempt. For objects that outlast a

@@ -135,6 +135,7 @@ record JoinFragments(
             Lists.filter(segment, range -> !range.isEmpty()),
             fragment,
             JoinSegments.writes(transaction, segment));
+    running.repeatPages(context.session().services().inputs().nextScan());
     running.onPage(page -> {
       scans.getFirst().counter.evaluated(page);
       for (int i = 0; i < page.colocated().size(); i++) {

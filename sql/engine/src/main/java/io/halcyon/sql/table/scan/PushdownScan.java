@@ -9,6 +9,7 @@ import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.SearchObjects;
+import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.ExpressionCodec;
 import io.halcyon.sql.encoding.KeyRange;
@@ -66,6 +67,7 @@ final class PushdownScan implements BatchSource {
 
   private final ScanAccess transaction;
   private final ExpressionMemory expressionMemory;
+  private final RecordedInputs inputs;
   private final RelationDescriptor relation;
   private final Fragment fragment;
   private final byte[] bytes;
@@ -84,13 +86,14 @@ final class PushdownScan implements BatchSource {
 
   private PushdownScan(
       ScanAccess transaction,
-      ExpressionMemory expressionMemory,
+      EvaluationContext context,
       RelationDescriptor relation,
       Fragment fragment,
       List<BoundExpression> residual,
       @Nullable GroupStates groups) {
     this.transaction = transaction;
-    this.expressionMemory = expressionMemory;
+    this.expressionMemory = context.expressionMemory();
+    this.inputs = context.session().services().inputs();
     this.relation = relation;
     this.fragment = fragment;
     this.bytes = fragment.toBytes();
@@ -163,7 +166,7 @@ final class PushdownScan implements BatchSource {
             Math.clamp(access.rowsMax(), pushed.isEmpty() ? Batch.ROWS : 1, Integer.MAX_VALUE));
     return new PushdownScan(
         transaction,
-        context.expressionMemory(),
+        context,
         access.relation(),
         fragment,
         residual,
@@ -297,6 +300,10 @@ final class PushdownScan implements BatchSource {
             ranges.size() == 1 ? bytes : new MultiRangeFragment(ranges, bytes).toBytes(),
             skipped);
     scan.onPage(counter::evaluated);
+    // The rows of one shard come in key order, wherever its pages end.
+    if (!ShardLookup.isOnOneShard(unread)) {
+      scan.repeatPages(inputs.nextScan());
+    }
   }
 
   /// Returns whether all rows were returned, or no scan has begun.

@@ -34,6 +34,7 @@ final class ShardJoinSource implements BatchSource {
   private final ExpressionMemory expressionMemory;
   private final Deque<Batch> joined = new ArrayDeque<>();
   private final Deque<Batch> unjoined = new ArrayDeque<>();
+  private final List<byte[]> skippedKeys = new ArrayList<>();
   private @Nullable ShardScan scan;
   // Reads the rows with out-of-line values, for which the shards returned only keys.
   private @Nullable BatchSource skippedRows;
@@ -61,13 +62,19 @@ final class ShardJoinSource implements BatchSource {
   public @Nullable Batch next() {
     while (joined.isEmpty()) {
       expressionMemory.checkNotCancelled();
-      if (routerJoin != null) {
+      if (scan != null && scan.isWithinPage()) {
+        // The rows that are left to the router follow the whole page, as in the earlier attempt.
+        var _ = readPage();
+      } else if (routerJoin != null) {
         routerJoin = pull(routerJoin, joined::add);
       } else if (!unjoined.isEmpty()) {
         routerJoin = access.router().apply(unjoined.remove());
       } else if (skippedRows != null) {
         skippedRows =
             pull(skippedRows, rows -> leaveToRouter(rows, access.table().access().columns()));
+      } else if (!skippedKeys.isEmpty()) {
+        skippedRows = rowsByKey.apply(List.copyOf(skippedKeys));
+        skippedKeys.clear();
       } else if (!readPage()) {
         return null;
       }
@@ -107,9 +114,7 @@ final class ShardJoinSource implements BatchSource {
       return false;
     }
     expressionMemory.onPageRead(page.length);
-    List<byte[]> keys = new ArrayList<>();
-    ByteSource in = FragmentOutput.open(page, keys::add);
-    skippedRows = keys.isEmpty() ? null : rowsByKey.apply(keys);
+    ByteSource in = FragmentOutput.open(page, skippedKeys::add);
     JoinPipeline.Header header = JoinPipeline.readHeader(fragment, in);
     access.counts().accept(header.counts());
     header.unjoined().forEach(rows -> leaveToRouter(rows, JoinPipeline.tableColumns(fragment)));
