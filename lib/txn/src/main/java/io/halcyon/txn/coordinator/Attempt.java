@@ -59,6 +59,7 @@ final class Attempt {
   private final NewerReferences newerReferences = new NewerReferences();
   // The rows that need not be fetched again.
   private TxnRowCache rows = new TxnRowCache();
+  private DeletedSpans deletedSpans = new DeletedSpans();
   private WriteBuffer writes = new WriteBuffer();
   // The keys whose writes fail if they exist.
   private final Set<Key> assumedAbsent = new HashSet<>();
@@ -137,6 +138,10 @@ final class Attempt {
 
   NewerReferences newerReferences() {
     return newerReferences;
+  }
+
+  DeletedSpans deletedSpans() {
+    return deletedSpans;
   }
 
   TxnRowCache rows() {
@@ -234,6 +239,7 @@ final class Attempt {
             ? !writes.contains(key)
             : snapshot.isShared() && !put.derived() && reads.lockedAt(key) == null;
     writes.put(key, put.value(), bySnapshot ? readAt() : 0, put.keepsKey(), put.command());
+    deletedSpans.onWrite(put);
   }
 
   /// Requires the keys to be absent when they are written.
@@ -370,6 +376,7 @@ final class Attempt {
     reads.clear();
     newerReferences.clear();
     rows = new TxnRowCache();
+    deletedSpans = new DeletedSpans();
     snapshot.restart();
     commitRequests = CommitRequests.NONE;
     lockLost = false;

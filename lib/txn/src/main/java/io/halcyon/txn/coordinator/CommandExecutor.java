@@ -155,6 +155,7 @@ final class CommandExecutor {
   private void rollbackTo(CoordinatorStep step, TxnCommand.RollbackTo back) {
     Attempt attempt = context.attempt();
     context.releaseSpeculative(step);
+    attempt.deletedSpans().clear();
     int depth = attempt.writes().depthOf(back.name());
     if (!attempt.writes().rollbackTo(back.name())) {
       noSuchSavepoint(step, back.name());

@@ -272,6 +272,7 @@ public final class Coordinator {
   /// Sets the command as of which later reads and locks see the transaction's writes.
   public void readAsOf(long command) {
     context.attempt().writes().readAsOf(command);
+    context.attempt().deletedSpans().readAsOf(command);
   }
 
   /// Returns whether a commit request was sent and may still succeed. Such a commit cannot be

@@ -170,6 +170,11 @@ final class ReadTask {
   /// last result row.
   void scan(CoordinatorStep step, TxnCommand.Scan scan) {
     reset(next -> scan(next, scan));
+    Span span = scan.whole() ? scan.span() : skipDeleted(scan.span(), scan.reverse());
+    if (span == null) {
+      completeScan(step, scan, scan.span(), scanned, false);
+      return;
+    }
     Map<ShardId, @Nullable Span> rest = new LinkedHashMap<>();
     Collection<ShardId> shards = context.routing().shardsOf(scan.span());
     int wanted = ShardScans.firstLimit(scan, shards.size());
@@ -178,10 +183,16 @@ final class ReadTask {
       rest.put(shard, null);
       unsent.add(
           scan.whole()
-              ? new ShardRead(shard, List.of(scan.span()), wanted, scan.reverse())
-              : shardRead(shard, scan.span(), wanted, scan.reverse()));
+              ? new ShardRead(shard, List.of(span), wanted, scan.reverse())
+              : shardRead(shard, span, wanted, scan.reverse()));
     }
-    continueScan(step, scan, scan.span(), rest);
+    continueScan(step, scan, span, rest);
+  }
+
+  /// Returns what a read of a span must fetch and merge; null for nothing. The part that it skips
+  /// still counts as read.
+  private @Nullable Span skipDeleted(Span span, boolean reverse) {
+    return context.attempt().deletedSpans().skip(span, reverse, context.attempt().readAt());
   }
 
   /// Raises the row limit by the rows that the transaction has deleted. Only nearby deletions are
@@ -218,17 +229,25 @@ final class ReadTask {
             completeScan(next, scan, covered, scanned, cut);
             return;
           }
+          Span unread =
+              skipDeleted(remainder(scan.span(), covered, scan.reverse()), scan.reverse());
+          if (unread == null) {
+            completeScan(next, scan, scan.span(), scanned, false);
+            return;
+          }
           // Otherwise a scan would keep all the rows that the transaction has deleted in memory.
           join = null;
           int before = found.size();
-          found.keySet().removeIf(part::contains);
+          found.keySet().removeIf(key -> !unread.contains(key));
           consumed += before - found.size();
+          rest.replaceAll((_, left) -> Span.intersection(left, unread));
+          Span passed = ShardScans.covered(scan, rest.values());
           rest.forEach((shard, left) -> {
-            if (left != null && !isAheadOfFrontier(left, covered, scan)) {
+            if (left != null && !isAheadOfFrontier(left, passed, scan)) {
               unsent.add(shardRead(shard, left, scan.limit(), scan.reverse()));
             }
           });
-          continueScan(next, scan, remainder(scan.span(), covered, scan.reverse()), rest);
+          continueScan(next, scan, unread, rest);
         });
   }
 
@@ -242,19 +261,25 @@ final class ReadTask {
   /// Adds the rows of a span to the result; returns whether the byte limit cut them short.
   private boolean merge(Span covered, TxnCommand.Scan scan) {
     List<Row> rows = ShardScans.merged(found.values(), covered, scan.reverse());
-    Attempt attempt = context.attempt();
     WriteBuffer.Overlaid overlaid =
-        attempt
-            .writes()
-            .overlay(
-                rows,
-                covered,
-                attempt.readAt(),
-                scan.reverse(),
-                scan.limit() - scanned.size(),
-                scan.bytesMax());
+        overlay(rows, covered, scan.reverse(), scan.limit() - scanned.size(), scan.bytesMax());
     scanned.addAll(overlaid.rows());
     return overlaid.truncated();
+  }
+
+  /// Does [WriteBuffer#overlay], and remembers the spans that deletions have emptied.
+  private WriteBuffer.Overlaid overlay(
+      List<Row> rows, Span covered, boolean reverse, int limit, long ownBytesMax) {
+    Attempt attempt = context.attempt();
+    WriteBuffer.Overlaid overlaid =
+        attempt.writes().overlay(rows, covered, attempt.readAt(), reverse, limit, ownBytesMax);
+    if (!attempt.writes().isEmpty()) {
+      List<Row> visible = overlaid.rows();
+      boolean cut = overlaid.truncated() || visible.size() == limit;
+      Span read = cut ? upTo(covered, visible.getLast().key(), reverse) : covered;
+      attempt.deletedSpans().onRead(read, reverse, attempt.readAt(), rows, visible);
+    }
+    return overlaid;
   }
 
   private void completeScan(
@@ -297,9 +322,14 @@ final class ReadTask {
     reset(next -> ranges(next, ranges));
     unreadSpans.clear();
     WriteBuffer writes = context.attempt().writes();
+    List<Span> spans =
+        ranges.spans().stream()
+            .map(span -> skipDeleted(span, ranges.reverse()))
+            .filter(Objects::nonNull)
+            .toList();
     int deleted = 0;
     if (ranges.limitEach() < Integer.MAX_VALUE) {
-      for (Span span : ranges.spans()) {
+      for (Span span : spans) {
         deleted =
             writes.hasMoreThan(WRITES_COUNTED_MAX, span)
                 ? Integer.MAX_VALUE
@@ -308,7 +338,7 @@ final class ReadTask {
     }
     int each = (int) Math.min(Integer.MAX_VALUE, (long) ranges.limitEach() + deleted);
     ShardRanges.Division division =
-        ShardRanges.divide(ranges, context.routing(), context.config().pieceBytesMax());
+        ShardRanges.divide(ranges, spans, context.routing(), context.config().pieceBytesMax());
     join = division.join();
     for (ShardRanges.Piece piece : division.pieces()) {
       unsent.add(
@@ -333,8 +363,11 @@ final class ReadTask {
       }
       Span read = unread == null ? span : span.without(unread);
       List<Row> of = received.rows();
+      Span merged = skipDeleted(read, ranges.reverse());
       WriteBuffer.Overlaid overlaid =
-          writes.overlay(of, read, at, ranges.reverse(), ranges.limitEach(), ownBytesLeft);
+          merged == null
+              ? new WriteBuffer.Overlaid(List.of(), false)
+              : overlay(of, merged, ranges.reverse(), ranges.limitEach(), ownBytesLeft);
       ownBytesLeft -= writes.hasSpilled() ? Math.max(0, size(overlaid.rows()) - size(of)) : 0;
       of = overlaid.rows();
       if (of.size() == ranges.limitEach()) {

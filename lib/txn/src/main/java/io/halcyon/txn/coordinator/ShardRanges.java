@@ -33,27 +33,29 @@ final class ShardRanges {
   /// @param rows those of the other part, in the order of the read
   record Received(Span span, @Nullable Span unread, List<Row> rows) {}
 
+  /// @param wanted the parts of the ranges to fetch
   /// @param pieceBytesMax limits the keys of one request, unless it has only one range
-  static Division divide(TxnCommand.Ranges ranges, Routing routing, long pieceBytesMax) {
+  static Division divide(
+      TxnCommand.Ranges ranges, List<Span> wanted, Routing routing, long pieceBytesMax) {
     Map<ShardId, List<Span>> byShard = new LinkedHashMap<>();
     int asked = 0;
-    for (Span span : ranges.spans()) {
+    for (Span span : wanted) {
       for (ShardId shard : routing.shardsOf(span)) {
         byShard.computeIfAbsent(shard, _ -> new ArrayList<>()).add(span);
         asked++;
       }
     }
     // Any shard may have all the leading rows of a range that spans several.
-    boolean spread = asked > ranges.spans().size();
+    boolean spread = asked > wanted.size();
     List<Piece> pieces = new ArrayList<>();
     byShard.forEach((shard, spans) -> {
-      int sharing = spread ? spans.size() : ranges.spans().size();
+      int sharing = spread ? spans.size() : wanted.size();
       for (List<Span> piece : RequestChunker.split(spans, RequestChunker::size, pieceBytesMax)) {
         long limit = Math.ceilDiv((long) ranges.limit() * piece.size(), sharing);
         pieces.add(new Piece(shard, piece, (int) limit));
       }
     });
-    int shardsEach = asked / Math.max(1, ranges.spans().size());
+    int shardsEach = asked / Math.max(1, wanted.size());
     return new Division(pieces, ShardScans.join(ranges.join(), ranges.limit(), shardsEach));
   }
 

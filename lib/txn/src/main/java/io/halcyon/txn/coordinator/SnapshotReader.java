@@ -169,7 +169,8 @@ public final class SnapshotReader {
     if (bytes > KEY_BYTES_MAX) {
       return null;
     }
-    ShardRanges.Division division = ShardRanges.divide(ranges, routing, KEY_BYTES_MAX);
+    ShardRanges.Division division =
+        ShardRanges.divide(ranges, ranges.spans(), routing, KEY_BYTES_MAX);
     List<Effect.Send> sends =
         sends(division.pieces(), ranges.limitEach(), ranges.reverse(), division.join());
     return sends == null ? null : new Round(sends, pages -> parts(ranges, pages), Long.MAX_VALUE);

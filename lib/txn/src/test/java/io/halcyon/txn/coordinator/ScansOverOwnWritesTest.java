@@ -16,6 +16,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A range that is read in pages by a transaction which has written much in it.
 class ScansOverOwnWritesTest {
@@ -85,6 +87,83 @@ class ScansOverOwnWritesTest {
     }
 
     pagesShowTheModel(txn, random.nextInt(1, 50), random.nextBoolean());
+  }
+
+  @SeededTest(runs = 100)
+  void readsBetweenWritesAndRollbacksShowTheModel(RandomGenerator random) {
+    int rows = 300;
+    Session txn = afterLoading(rows);
+    txn.say(new TxnCommand.Savepoint("s"));
+    var saved = new TreeMap<>(model);
+    for (int step = 0; step < 120; step++) {
+      int from = random.nextInt(rows);
+      int to = random.nextInt(from, rows);
+      switch (random.nextInt(30)) {
+        case 0 -> txn.spill();
+        case 1 -> {
+          txn.say(new TxnCommand.Savepoint("s"));
+          saved = new TreeMap<>(model);
+        }
+        case 2 -> {
+          txn.say(new TxnCommand.RollbackTo("s"));
+          model.clear();
+          model.putAll(saved);
+        }
+        case 3, 4, 5, 6 ->
+            List.copyOf(model.subMap(key(from, rows), key(to, rows)).keySet())
+                .forEach(key -> delete(txn, key));
+        case 7, 8, 9, 10 -> write(txn, key(from, rows) + (random.nextBoolean() ? "" : "+"), "new");
+        default -> {
+          String start = random.nextBoolean() ? "a" : key(from, rows);
+          String end = random.nextBoolean() ? "d" : key(to, rows) + "~";
+          firstRowsShowTheModel(txn, start, end, random);
+        }
+      }
+    }
+  }
+
+  private void firstRowsShowTheModel(
+      Session txn, String start, String end, RandomGenerator random) {
+    int limit = random.nextInt(1, 6);
+    boolean reverse = random.nextBoolean();
+    Span span = new Span(Key.of(start), Key.of(end));
+    List<String> seen = new ArrayList<>();
+    if (random.nextBoolean()) {
+      seen.addAll(rows(txn.say(new TxnCommand.Scan(span, limit, reverse))));
+    } else {
+      for (List<Span> left = List.of(span); !left.isEmpty() && seen.size() < limit; ) {
+        var ranges = new TxnCommand.Ranges(left, 40, limit - seen.size(), reverse, false);
+        TxnResult.Rows page = txn.say(ranges, TxnResult.Rows.class);
+        seen.addAll(rows(page));
+        left = page.rest();
+      }
+    }
+    NavigableMap<String, String> within = model.subMap(start, true, end, false);
+    assertThat(seen)
+        .isEqualTo(
+            (reverse ? within.descendingMap() : within)
+                .entrySet().stream().limit(limit).map(Object::toString).toList());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSkippedSpanIsValidated(boolean asRanges) {
+    var _ = afterLoading(90);
+    Session txn = cluster.begin(Isolation.SNAPSHOT);
+    List.copyOf(model.keySet()).forEach(key -> delete(txn, key));
+    assertThat(rows(txn.say(new TxnCommand.Scan(ALL, 1, false)))).isEmpty();
+    long sent = txn.sent(Request.Read.class);
+
+    txn.say(
+        asRanges
+            ? new TxnCommand.Ranges(List.of(ALL), 1, 1, false, true)
+            : new TxnCommand.Scan(ALL, 1, false, Long.MAX_VALUE, true, false, null, 0));
+    assertThat((long) txn.sent(Request.Read.class)).isEqualTo(sent);
+    cluster.put("b00040+", "new");
+    // This later read of a deleted key pushes the commit timestamp above the insert.
+    cluster.begin(Isolation.SERIALIZABLE).say(TestCommands.get("b00040+", "b00040"));
+
+    assertThat(txn.say(FakeCluster.commit())).isInstanceOf(TxnResult.MustRestart.class);
   }
 
   @Test
