@@ -89,6 +89,33 @@ class ReadCommittedTest {
   }
 
   @Test
+  void rowThatTheStatementHasReadIsInsertedAgainAfterItsDelete() throws Exception {
+    sql.update(
+        """
+        CREATE TABLE again (id int PRIMARY KEY, v int, u int UNIQUE, absent int UNIQUE,
+          late int UNIQUE DEFERRABLE, span int4range, EXCLUDE USING gist (span WITH &&))
+        """);
+    sql.update("CREATE INDEX ON again (v)");
+    for (String conflict :
+        List.of(
+            "ON CONFLICT (id) DO UPDATE SET v = excluded.v",
+            "ON CONFLICT (u) DO UPDATE SET v = excluded.v",
+            "ON CONFLICT (id) DO NOTHING",
+            "WHERE id = 1")) {
+      sql.update("DELETE FROM again");
+      sql.update(
+          "INSERT INTO again VALUES (1, 10, 1, NULL, 1, '[1,2)'), (2, 20, 2, NULL, 2, '[2,3)')");
+
+      after(
+          List.of("DELETE FROM again WHERE id = 1"),
+          second -> second.update("INSERT INTO again SELECT * FROM again " + conflict));
+
+      assertThat(sql.query("SELECT id FROM again WHERE v = 10")).as(conflict).hasSize(1);
+      sql.query("SELECT bt_index_check('again_v_idx'), bt_index_check('again_u_key')");
+    }
+  }
+
+  @Test
   void readCommittedFindsConcurrentlyInsertedRows() throws Exception {
     sql.update("CREATE TABLE named (id int PRIMARY KEY, name text UNIQUE, n int)");
     assertThatThrownBy(() ->

@@ -123,12 +123,15 @@ public final class TableWriter {
     for (Keys ofIndex : keys) {
       for (int row = 0; row < rows.size(); row++) {
         byte[] key = ofIndex.keys().get(row);
-        if (key != null) {
-          EntryLayout index = ofIndex.entries().layout();
-          index
-              .outOfLine()
-              .write(
-                  key, index.value(rows.row(row), null, writes.rowVersion()), null, false, writes);
+        if (key == null) {
+          continue;
+        }
+        EntryLayout index = ofIndex.entries().layout();
+        byte[] value = index.value(rows.row(row), null, writes.rowVersion());
+        if (index.index().unique()) {
+          index.outOfLine().write(key, value, null, false, writes);
+        } else {
+          writes.writeDerived(key, value);
         }
       }
     }
