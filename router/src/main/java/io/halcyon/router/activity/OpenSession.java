@@ -7,6 +7,7 @@ import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.trace.CurrentSpan;
 import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.context.Client;
 import io.halcyon.sql.context.ClusterLocks;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.monitor.FanOut;
@@ -244,10 +245,10 @@ public final class OpenSession implements AutoCloseable {
   }
 
   /// Commits the implicit transaction, timed as a separate statement.
-  public void endImplicit() {
+  public void endImplicit(Client client) {
     try (RunningStatement begun = markRunning("COMMIT")) {
       TraceSpan span = traces.begin(QueryTags.NONE, "", session.state() != SessionState.IDLE);
-      traced(begun, span, () -> session.statistics().commit(session::commitImplicit));
+      traced(begun, span, () -> session.statistics().commit(() -> session.commitImplicit(client)));
     }
   }
 

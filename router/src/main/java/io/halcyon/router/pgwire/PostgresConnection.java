@@ -536,7 +536,7 @@ final class PostgresConnection implements OpenSession.Control {
       extended.onSync();
       client.skipToSync(false);
       if (session.state().isImplicit()) {
-        openSession.endImplicit();
+        openSession.endImplicit(client);
       }
       if (session.state() == SessionState.IDLE) {
         extended.onTransactionEnd();

@@ -40,7 +40,7 @@ final class BatchRequest {
     batch.add(request.getParametersList());
     request.getMoreExecutionsList().forEach(row -> batch.add(row.getParametersList()));
     batch.runSeries();
-    session.commitImplicit();
+    session.commitImplicit(client);
   }
 
   private void add(List<SqlParameter> row) {

@@ -151,7 +151,7 @@ public final class WarmUp implements AutoCloseable {
           write(rows.columns(), batch.row(0), session.context());
         }
       }
-      session.commitImplicit();
+      session.commitImplicit(SilentClient.INSTANCE);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.halcyon.sql.session;
 
 import io.halcyon.sql.context.Client;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.monitor.StatementText;
 import io.halcyon.sql.statement.Cursor;
@@ -64,18 +65,23 @@ public final class PortalExecution {
   /// @return whether the statement is complete
   public boolean fetch(long maxRows, Client client) {
     boolean first = cursor == null;
-    replay.run(
-        TransactionReplay.Kind.STATEMENT,
-        text,
-        first ? begin() : 0,
-        client,
-        to -> {
-          if (first) {
-            open();
-            to.columns(cursor().columns());
-          }
-          send(maxRows, first, to);
-        });
+    try {
+      replay.run(
+          TransactionReplay.Kind.STATEMENT,
+          text,
+          first ? begin() : 0,
+          client,
+          to -> {
+            if (first) {
+              open();
+              to.columns(cursor().columns());
+            }
+            send(maxRows, first, to);
+          });
+    } catch (SqlError e) {
+      session.sendNotices(client);
+      throw e;
+    }
     return cursor == null;
   }
 
@@ -95,6 +101,7 @@ public final class PortalExecution {
       count += batch.size();
     }
     // The client may never ask for the rest.
+    session.sendNotices(client);
     var _ = session.statistics().completed(rows.tag());
   }
 

@@ -108,6 +108,7 @@ final class SessionStatements {
           cursors.declare(declare, List.of(), new @Nullable Object[0], client);
       case SessionStatement.Fetch fetch -> {
         long count = cursors.fetch(fetch, client);
+        notices.sendTo(client);
         client.done(fetch.move() ? "MOVE " + count : statistics.completed("FETCH " + count));
       }
       case SessionStatement.CloseCursor(_, String name) -> {

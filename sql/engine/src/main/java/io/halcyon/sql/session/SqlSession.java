@@ -228,7 +228,7 @@ public final class SqlSession implements AutoCloseable {
           throw e.message().equals(NO_PARAMETER) ? Scripts.atFirstParameter(e, sql, part) : e;
         }
       }
-      commitImplicit();
+      commitImplicit(client);
     } catch (SqlError e) {
       onStatementFailed();
       throw e;
@@ -236,19 +236,21 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /// Commits the implicit transaction, if one is in progress.
-  public void commitImplicit() {
+  public void commitImplicit(Client client) {
     if (!state().isImplicit()) {
       return;
     }
     try (var _ = startStatementTimeout()) {
       replay.run(TransactionReplay.Kind.END, null, 0, transaction::commitImplicit);
+      notices.sendTo(client);
     } catch (SqlError e) {
+      notices.sendTo(client);
       onStatementFailed();
       throw e;
     }
   }
 
-  /// Sends the client the notices of the statement that has just succeeded.
+  /// Sends the client the notices that the current statement has raised so far.
   public void sendNotices(Client client) {
     notices.sendTo(client);
   }
@@ -312,6 +314,9 @@ public final class SqlSession implements AutoCloseable {
       } else {
         replay.run(TransactionReplay.Kind.of(statement), text, bytes, client, action);
       }
+    } catch (SqlError e) {
+      notices.sendTo(client);
+      throw e;
     }
   }
 
@@ -365,6 +370,7 @@ public final class SqlSession implements AutoCloseable {
         if (last) {
           transaction.commitImplicit();
         }
+        notices.sendTo(client);
         client.done(statistics.completed(tag));
       }
       default -> {

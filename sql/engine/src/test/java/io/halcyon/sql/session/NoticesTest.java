@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.sql.engine.SessionRunner;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -116,6 +117,46 @@ class NoticesTest {
   void oneThatFailsLeavesNothingToTheNext() {
     assertThat(noticesOf("alter table p drop if exists x, drop y")).hasSize(1);
     assertThat(noticesOf("select 1")).isEmpty();
+  }
+
+  private void raiseForEachRow() {
+    sql.run(
+        """
+        create function said(n int) returns int language plpgsql
+          as $$ begin raise notice 'row %', n; return 1 / n; end $$;
+        create function say() returns trigger language plpgsql
+          as $$ begin perform said(new.n); return new; end $$;
+        create constraint trigger say after insert on p deferrable
+          for each row execute function say()
+        """);
+  }
+
+  @Test
+  void thoseOfCopyComeWithIt() {
+    raiseForEachRow();
+    sql.toCopy.add("1\n2\n".getBytes(StandardCharsets.UTF_8));
+    assertThat(noticesOf("copy p (n) from stdin")).containsExactly("row 1", "row 2");
+    sql.toCopy.add("0\n".getBytes(StandardCharsets.UTF_8));
+    assertThat(noticesOf("copy p (n) from stdin")).containsExactly("row 0");
+    assertThat(noticesOf("copy (select said(3)) to stdout")).containsExactly("row 3");
+  }
+
+  @Test
+  void thoseOfACursorComeNoLaterThanItsRows() {
+    raiseForEachRow();
+    assertThat(noticesOf("begin; declare c cursor for select said(1); fetch c"))
+        .containsExactly("row 1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, commit", "0, commit", "0, set constraints all immediate", "1, show timezone"})
+  void thoseOfDeferredTriggersComeWhenTheyFire(int n, String last) {
+    raiseForEachRow();
+    assertThat(
+            noticesOf(
+                "set constraints all deferred; insert into p (n) values (%d); %s"
+                    .formatted(n, last)))
+        .containsExactly("row " + n);
   }
 
   @Test
