@@ -349,7 +349,10 @@ final class PredicateBinder {
             at);
       }
       pairs.add(pair);
-      if (left.size() > 1 && !operator.symbol().matches("=|<>")) {
+    }
+    // Afterwards, because `ResolvedFunctions.at` begins with one operator for each field.
+    if (left.size() > 1 && !operator.symbol().matches("=|<>")) {
+      for (int i = 0; i < left.size(); i++) {
         requireBuiltIn(operator, left.get(i), right.get(i), at);
       }
     }

@@ -47,13 +47,18 @@ public final class ResolvedFunctions {
 
   /// Returns the extension that provides all functions called at a position, or null.
   public @Nullable Extension extensionAt(Position at) {
-    List<Function> called = byOffset.getOrDefault(at.offset(), List.of());
     // The pattern conversions of ESCAPE and SIMILAR TO are recorded at the position of their
     // operator.
-    List<Function> own = Lists.filter(called, each -> !each.name().endsWith("_escape"));
+    List<Function> own = Lists.filter(at(at), each -> !each.name().endsWith("_escape"));
     return own.isEmpty() || Lists.any(own, each -> Extension.of(each) == null)
         ? null
         : Extension.of(own.getFirst());
+  }
+
+  /// Returns the functions called at a position. Those of a row comparison begin with one for each
+  /// field.
+  public List<Function> at(Position at) {
+    return byOffset.getOrDefault(at.offset(), List.of());
   }
 
   /// Returns whether any function of an extension is called.

@@ -25,6 +25,7 @@ import io.halcyon.sql.printer.Spelling;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,10 +61,13 @@ final class ExtensionNameQualifier implements Spelling {
     if (allAreOn(reader.searchPath(), reader.snapshot())) {
       return text;
     }
-    Query query = (Query) Parser.stored(text);
-    ResolvedFunctions resolved = ResolvedFunctions.of(query, reader, session);
-    return Printer.print(
-        query, new ExtensionNameQualifier(reader.snapshot(), reader.searchPath(), resolved));
+    return print(
+        (Query) Parser.stored(text),
+        each -> (Query) Parser.stored(each),
+        query -> ResolvedFunctions.of(query, reader, session),
+        Printer::print,
+        reader.snapshot(),
+        reader.searchPath());
   }
 
   /// Prints a statement of a routine's bound body.
@@ -71,11 +75,14 @@ final class ExtensionNameQualifier implements Spelling {
     if (allAreOn(reader.searchPath(), reader.snapshot())) {
       return Printer.print(statement);
     }
-    ResolvedFunctions resolved =
-        new BodyBinder(SystemTables.viewForStoredSql(reader.snapshot()), SessionContext.FOR_TEXTS)
-            .functions(statement, parameters);
-    return Printer.print(
-        statement, new ExtensionNameQualifier(reader.snapshot(), reader.searchPath(), resolved));
+    CatalogView names = SystemTables.viewForStoredSql(reader.snapshot());
+    return print(
+        statement,
+        Parser::stored,
+        each -> new BodyBinder(names, SessionContext.FOR_TEXTS).functions(each, parameters),
+        Printer::print,
+        reader.snapshot(),
+        reader.searchPath());
   }
 
   /// Qualifies a stored expression.
@@ -84,15 +91,36 @@ final class ExtensionNameQualifier implements Spelling {
     if (allAreOn(path, catalog)) {
       return text;
     }
-    Expression expression = new Parser(ParserConfig.DEFAULT).expression(text);
+    Function<String, Expression> parser = each -> new Parser(ParserConfig.DEFAULT).expression(each);
     List<String> searched =
         Stream.concat(path.stream(), Stream.of(SchemaDescriptor.PUBLIC_NAME)).toList();
-    ResolvedFunctions resolved =
-        scope
-            .binder()
-            .apply(new CatalogView(catalog, searched, SystemTables.byName()))
-            .resolutions(expression);
-    return Printer.print(expression, new ExtensionNameQualifier(catalog, path, resolved));
+    CatalogView names = new CatalogView(catalog, searched, SystemTables.byName());
+    return print(
+        parser.apply(text),
+        parser,
+        each -> scope.binder().apply(names).resolutions(each),
+        Printer::print,
+        catalog,
+        path);
+  }
+
+  private static <T> String print(
+      T written,
+      Function<String, T> parser,
+      Function<T, ResolvedFunctions> binder,
+      BiFunction<T, Spelling, String> printer,
+      CatalogSnapshot catalog,
+      List<String> path) {
+    T tree = written;
+    ResolvedFunctions resolved = binder.apply(tree);
+    if (resolved.uses(Extension.CITEXT)
+        && !InstalledExtensions.of(catalog).isOnPath(Extension.CITEXT, path)) {
+      for (int pass = 0; pass < MixedComparisons.PASSES; pass++) {
+        tree = parser.apply(printer.apply(tree, new MixedComparisons(resolved)));
+        resolved = binder.apply(tree);
+      }
+    }
+    return printer.apply(tree, new ExtensionNameQualifier(catalog, path, resolved));
   }
 
   @Override
