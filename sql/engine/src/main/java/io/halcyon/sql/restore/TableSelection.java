@@ -50,7 +50,7 @@ final class TableSelection {
     this.target = ReferenceRecorder.complete(target);
     this.selection = new Selection(saved, target);
     this.types = new TypeSelection(saved, target, selection);
-    if (!Collation.sameOrder(saved.database().collation(), target.database().collation())) {
+    if (!Collation.sameLocale(saved.database().collation(), target.database().collation())) {
       throw new SqlError(
           SqlState.COLLATION_MISMATCH,
           "database \"%s\" has another locale in the cluster than in the backup"

@@ -187,8 +187,8 @@ public final class Settings {
   /// before the first statement.
   public void locale(@Nullable Collation collation) {
     if (collation != null && collation.provider() == Collation.Provider.LIBC) {
-      define("lc_collate", collation.locale());
-      define("lc_ctype", collation.locale());
+      define("lc_collate", collation.localeName());
+      define("lc_ctype", collation.localeName());
     }
   }
 

@@ -86,6 +86,11 @@ public record Collation(
     return asciiOnly() ? locale.substring(0, locale.length() - ASCII_MARK.length()) : locale;
   }
 
+  /// Returns whether two defaults of databases give all texts the same order and classes.
+  public static boolean sameLocale(@Nullable Collation one, @Nullable Collation other) {
+    return sameOrder(one, other) && isAsciiOnly(one) == isAsciiOnly(other);
+  }
+
   public Collation refreshed() {
     return outdated()
         ? new Collation(oid, provider, locale, deterministic, ICU_VERSION, explicit)

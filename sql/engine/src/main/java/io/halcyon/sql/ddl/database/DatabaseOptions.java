@@ -22,7 +22,7 @@ record DatabaseOptions(CatalogEditor editor, List<Option> options) {
   private static final Set<String> CHANGEABLE =
       Set.of("allow_connections", "connection_limit", "is_template", "tablespace");
   private static final Set<String> COLLATING =
-      Set.of("locale", "lc_collate", "locale_provider", "icu_locale");
+      Set.of("locale", "lc_collate", "lc_ctype", "locale_provider", "icu_locale");
 
   /// Returns the owner of a new database.
   RoleSpec owner(Position at) {
@@ -50,11 +50,11 @@ record DatabaseOptions(CatalogEditor editor, List<Option> options) {
       DatabaseDescriptor database, @Nullable DatabaseDescriptor template) {
     List<Option> stated = Lists.filter(options, each -> !isDefault(each));
     if (template == null) {
-      return apply(database, true).collated(CollationOptions.ofDatabase(stated));
+      return apply(database, true).collated(collation(stated));
     }
     DatabaseDescriptor created = apply(database.inTablespace(template.tablespace()), true);
     if (Lists.any(stated, option -> COLLATING.contains(option.name()))
-        && !Collation.sameOrder(CollationOptions.ofDatabase(stated), template.collation())) {
+        && !Collation.sameLocale(collation(stated), template.collation())) {
       throw new SqlError(
               SqlState.INVALID_PARAMETER_VALUE,
               "new collation is incompatible with the collation of the template database")
@@ -62,6 +62,10 @@ record DatabaseOptions(CatalogEditor editor, List<Option> options) {
               "Use the same collation as in the template database, or use template0 as template.");
     }
     return created.collated(template.collation());
+  }
+
+  private @Nullable Collation collation(List<Option> stated) {
+    return CollationOptions.ofDatabase(stated, editor.view().collation(List.of("pg_catalog", "C")));
   }
 
   /// Returns an existing database with these options applied.

@@ -21,6 +21,8 @@ public final class CollationOptions {
   private static final Set<String> OF_COLLATIONS =
       Set.of("locale", "lc_collate", "lc_ctype", "provider", "deterministic", "version");
   private static final int LOCALE_CHARS_MAX = 256;
+  private static final String ASCII_LOCALES = "C|POSIX";
+  private static final String DOTLESS_I_LOCALES = "(tr|az)_.*";
 
   private final Map<String, String> values = new HashMap<>();
 
@@ -35,7 +37,9 @@ public final class CollationOptions {
   /// Returns whether `LC_CTYPE`, or else `LOCALE`, names a locale that knows only ASCII letters.
   static boolean namesAsciiClasses(List<Option> options) {
     Map<String, String> values = new CollationOptions(options).values;
-    return values.getOrDefault("lc_ctype", values.getOrDefault("locale", "")).matches("C|POSIX");
+    return values
+        .getOrDefault("lc_ctype", values.getOrDefault("locale", ""))
+        .matches(ASCII_LOCALES);
   }
 
   static Collation ofCollation(List<Option> options) {
@@ -50,10 +54,17 @@ public final class CollationOptions {
     return new CollationOptions(options).collation();
   }
 
-  /// Returns the collation of a new database, or null for code point order.
-  public static @Nullable Collation ofDatabase(List<Option> options) {
+  /// Returns the collation of a new database, or null for that of `C.UTF-8`.
+  ///
+  /// @param c what the name `C` means in the cluster's version
+  public static @Nullable Collation ofDatabase(List<Option> options, @Nullable Collation c) {
     Collation collation = new CollationOptions(options).database();
-    return collation.linguistic() ? collation : null;
+    if (collation.linguistic()) {
+      return collation;
+    }
+    return c != null && c.asciiOnly() && namesAsciiClasses(options)
+        ? c.withOid(Collation.DEFAULT_OID)
+        : null;
   }
 
   private Collation collation() {
@@ -75,7 +86,7 @@ public final class CollationOptions {
     if (isIcu("provider", "collation")) {
       return icu(required("locale"), deterministic);
     }
-    Collation collation = libc(required("lc_collate"));
+    Collation collation = libc(required("lc_collate"), required("lc_ctype"));
     var _ = libc(required("lc_ctype"));
     if (!deterministic) {
       throw new SqlError(
@@ -94,7 +105,8 @@ public final class CollationOptions {
           SqlState.INVALID_OBJECT_DEFINITION,
           "ICU locale cannot be specified unless locale provider is ICU");
     }
-    return libc(values.getOrDefault("lc_collate", values.getOrDefault("locale", "C")));
+    String order = values.getOrDefault("lc_collate", values.getOrDefault("locale", "C"));
+    return libc(order, values.getOrDefault("lc_ctype", values.getOrDefault("locale", order)));
   }
 
   private boolean isIcu(String option, String kind) {
@@ -126,6 +138,19 @@ public final class CollationOptions {
         Collation.of(Collation.DEFAULT_OID, Collation.Provider.ICU, locale, deterministic);
     var _ = Icu.of(collation);
     return collation;
+  }
+
+  /// A collation has one locale, so `classes` must classify and convert letters as `order` does,
+  /// except that code point order may be limited to ASCII.
+  private static Collation libc(String order, String classes) {
+    Collation collation = libc(order);
+    boolean ascii = classes.matches(ASCII_LOCALES);
+    if ((ascii && collation.linguistic())
+        || order.matches(DOTLESS_I_LOCALES) != classes.matches(DOTLESS_I_LOCALES)) {
+      throw SqlError.unsupported("LC_CTYPE \"%s\" with LC_COLLATE \"%s\"".formatted(classes, order))
+          .withHint("Give both the same locale.");
+    }
+    return ascii && !order.matches(ASCII_LOCALES) ? libc(classes) : collation;
   }
 
   private static Collation libc(String locale) {

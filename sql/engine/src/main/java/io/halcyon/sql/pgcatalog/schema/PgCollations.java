@@ -60,7 +60,7 @@ public final class PgCollations {
       var _ =
           collation.provider() == Collation.Provider.ICU
               ? rows.set("datlocprovider", "i").set("daticulocale", collation.locale())
-              : rows.all(collation.locale(), "datcollate", "datctype");
+              : rows.all(collation.localeName(), "datcollate", "datctype");
     }
   }
 

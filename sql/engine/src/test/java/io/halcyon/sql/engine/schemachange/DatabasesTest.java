@@ -271,6 +271,41 @@ class DatabasesTest {
   }
 
   @Test
+  void theCharacterClassesOfTheLocaleCAreAscii() {
+    first.run("create database a template template0 locale 'C'");
+    first.run("create database b template template0 lc_collate 'C.UTF-8' lc_ctype 'POSIX'");
+    first.run("create database c template template0 lc_collate 'C' lc_ctype 'en_US.UTF-8'");
+    String query =
+        """
+        select upper(a), lower(v), upper('é'), a ilike v, a ~ '\\w', upper(a collate "C.utf8"),
+          upper(a collate "default") from t
+        """;
+    for (String name : List.of("a", "b", "c")) {
+      first.in(name).run("create table t (a text primary key, v varchar(5))");
+      first.in(name).run("insert into t values ('é', 'É')");
+    }
+    for (String name : List.of("a", "b")) {
+      assertThat(first.in(name).run(query)).as(name).containsExactly("é,É,é,f,f,É,é");
+    }
+    assertThat(first.in("c").run(query)).containsExactly("É,é,É,t,t,É,É");
+    assertThat(first.run("select datcollate, datctype from pg_database where datname = 'a'"))
+        .containsExactly("C,C");
+    fails(first, "create database e template c lc_ctype 'C'", "22023");
+  }
+
+  @Test
+  void characterClassesThatTheCollationLacksAreRefused() {
+    for (String options :
+        List.of(
+            "lc_collate = 'en_US.UTF-8', lc_ctype = 'C'",
+            "lc_collate = 'C', lc_ctype = 'tr_TR.UTF-8'",
+            "lc_collate = 'tr_TR.UTF-8', lc_ctype = 'en_US.UTF-8'")) {
+      fails(first, "create database a " + options.replace(",", ""), "0A000");
+      fails(first, "create collation a (%s)".formatted(options), "0A000");
+    }
+  }
+
+  @Test
   void advisoryLocksAreOfOneDatabase() {
     EngineRunner shop = first.in("shop");
     String take = "select pg_try_advisory_lock(7), pg_try_advisory_lock(0, 7)";

@@ -165,7 +165,7 @@ public record MigrationCheck(List<Finding> findings, SchemaPlan plan) {
                 "Name another database in --target."));
       } else if (cluster.hasRows(
           "select 1 from pg_database where datname = " + Sql.literal(address.database()))) {
-        checkExisting(address, DatabaseLocale.of(source), findings);
+        checkExisting(address, source, findings);
       }
       return roles;
     } catch (MigrationException e) {
@@ -177,15 +177,19 @@ public record MigrationCheck(List<Finding> findings, SchemaPlan plan) {
     }
   }
 
-  private static void checkExisting(
-      Address address, DatabaseLocale locale, List<Finding> findings) {
+  private static void checkExisting(Address address, Database source, List<Finding> findings) {
+    DatabaseLocale locale = DatabaseLocale.of(source);
     try (Database target = Database.open(address)) {
       String object = "database " + address.database();
       String remedy = "Drop it in Halcyon, or name a new database in --target.";
       if (new StoredState(target).exists() || !Table.all(target, Set.of()).isEmpty()) {
         findings.add(Finding.error(object, "the target is not empty", remedy));
       }
-      if (!DatabaseLocale.of(target).equals(locale)) {
+      String ascii =
+          "select 1 from pg_database where datname = current_database() and datctype in ('C', 'POSIX')";
+      if (target.hasRows(ascii) && !source.hasRows(ascii)) {
+        findings.add(Finding.error(object, "its LC_CTYPE is C, unlike the source's", remedy));
+      } else if (!DatabaseLocale.of(target).equals(locale)) {
         findings.add(
             Finding.error(object, "its collation is not the source's, " + locale.name(), remedy));
       }

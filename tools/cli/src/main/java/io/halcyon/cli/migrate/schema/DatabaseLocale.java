@@ -24,15 +24,11 @@ public record DatabaseLocale(boolean icu, String name) {
     return new DatabaseLocale(false, row.text(0).equals("b") || name.equals("POSIX") ? "C" : name);
   }
 
-  public boolean sortsByCodePoint() {
-    return !icu && name.equals("C");
-  }
-
   public String createDatabase(String database) {
     return "CREATE DATABASE %s TEMPLATE template0 %s %s"
         .formatted(
             Sql.name(database),
             icu ? "LOCALE_PROVIDER icu ICU_LOCALE" : "LOCALE",
-            Sql.literal(icu || sortsByCodePoint() ? name : name + ".UTF-8"));
+            Sql.literal(icu ? name : name + ".UTF-8"));
   }
 }
