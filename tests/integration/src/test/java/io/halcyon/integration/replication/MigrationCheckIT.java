@@ -68,6 +68,8 @@ class MigrationCheckIT {
         create table shapes (id int primary key, outline polygon) partition by range (id);
         create table shapes_all partition of shapes default; create index on shapes_all (id, id);
         create view outlines as select outline from shapes; grant select on outlines to public;
+        create table posts (id int primary key, words tsvector, computed tsvector
+          generated always as (to_tsvector('english', id::text)) stored);
         create table log (day int) partition by list (day);
         create table log1 partition of log for values in (1); create table log2 partition of log default
         """);
@@ -100,7 +102,7 @@ class MigrationCheckIT {
             "public.log1");
     assertThat(check.out())
         .contains("that changes public.users.login\n", "that changes public.users.initial\n")
-        .contains("the server's cron.timezone")
+        .contains("the server's cron.timezone", "may miss them in public.posts.words\n")
         .contains("cannot replicate public.prices.p", "the partition key of public.names")
         .contains("other partitions of public.log: public.log2", "--exclude prices: nothing");
     assertThat(check.code()).isEqualTo(1);
@@ -186,7 +188,7 @@ class MigrationCheckIT {
 
       // The real copy differs from that of the check if its database has existed before.
       try (Database first = Database.openDefault(Address.parse(Side.TARGET, target()))) {
-        first.execute("create database losses template template0 locale 'C'");
+        first.execute("create database losses template template0 locale 'C.UTF-8'");
       }
       try (Database target = Database.open(Address.parse(Side.TARGET, target()))) {
         target.execute("alter default privileges grant select on tables to public");

@@ -80,6 +80,7 @@ final class LocaleChecks {
     checkCase(expressions, copied, oidsWith(collations, 1), findings);
     checkOrder(expressions, copied, oidsWith(collations, 2), findings);
     checkMoney(source, copied, findings);
+    checkStems(source, copied, findings);
     return findings;
   }
 
@@ -144,6 +145,22 @@ final class LocaleChecks {
               "collation " + DatabaseLocale.of(source).name(),
               "Halcyon implements it " + problem,
               "Test the queries that depend on that order."));
+    }
+  }
+
+  /// A subscriber computes generated columns itself.
+  private static void checkStems(Database source, String copied, List<Finding> findings) {
+    List<String> columns =
+        source.texts(
+            COLUMNS_OF_TYPE.formatted(
+                "oid in ('tsvector'::regtype, 'tsquery'::regtype)", copied, "attgenerated = ''"));
+    if (!columns.isEmpty()) {
+      findings.add(
+          Finding.warning(
+              "text search stems",
+              "Halcyon stems a few words differently, such as \"added\", so searches may miss them in "
+                  + Finding.list(columns),
+              "Compute these columns again after the cutover."));
     }
   }
 
