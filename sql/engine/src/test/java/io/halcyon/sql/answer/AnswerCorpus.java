@@ -173,7 +173,8 @@ public final class AnswerCorpus {
           "settings",
           "unchecked",
           "introspection",
-          "lateral-guards");
+          "lateral-guards",
+          "retyped-indexes");
 
   private AnswerCorpus() {}
 

@@ -320,7 +320,8 @@ final class TypeChanger {
     return set.using() == null && TEXTS.contains(column.sqlType()) && TEXTS.contains(type) && wider;
   }
 
-  /// Returns the table with the column's new type, and its checks rewritten to keep their meaning.
+  /// Returns the table with the column's new type, and its checks and indexes rewritten to keep
+  /// their meaning.
   private TableDescriptor typed(TableDescriptor of, @Nullable String missing) {
     ColumnDescriptor made =
         new ColumnDescriptor(
@@ -337,9 +338,14 @@ final class TypeChanger {
     TableDescriptor changed =
         ((TableDescriptor) StoredTexts.rewritten(of, this::withNames))
             .changing(column.id(), known -> made.withDefault(defaultText(known), made.generated()));
-    return changed.withChecks(
-        Lists.map(
-            changed.checks(), check -> check.respelled(condition(check.condition(), changed))));
+    return (TableDescriptor)
+        StoredTexts.rewritten(
+            changed,
+            text ->
+                switch (text.kind()) {
+                  case CHECK, INDEX_EXPRESSION, INDEX_PREDICATE -> withCasts(text.sql(), changed);
+                  default -> text.sql();
+                });
   }
 
   /// As in PostgreSQL, the expressions that read the column choose their functions and operators
@@ -357,10 +363,10 @@ final class TypeChanger {
         : text.sql();
   }
 
-  /// Returns a check's condition with casts added to literals that would otherwise resolve to a
-  /// different type. A `varchar` column was implicitly cast to text for each operator, so that cast
-  /// becomes explicit.
-  private String condition(String text, TableDescriptor changed) {
+  /// Returns an expression with casts added to literals that would otherwise resolve to a different
+  /// type. A `varchar` column was implicitly cast to text for each operator, so that cast becomes
+  /// explicit.
+  private String withCasts(String text, TableDescriptor changed) {
     if (TEXTS.contains(column.sqlType()) && TEXTS.contains(type)) {
       return text;
     }
@@ -377,15 +383,21 @@ final class TypeChanger {
               return null;
             }
             SqlType was = before.type(at, value);
-            return was == null || was.equals(after.type(at, value)) ? null : cast(part, was);
+            return was == null || keepsValue(was, after.type(at, value)) ? null : cast(part, was);
           }
         });
   }
 
-  /// Returns a condition in which the column is cast to text, unless it is cast or tested for NULL.
-  private String asText(String condition) {
+  /// A needless cast would keep an index from matching the statements that repeat its predicate.
+  private static boolean keepsValue(SqlType was, @Nullable SqlType now) {
+    return was.equals(now) || (was.equals(Types.DATE) && Types.TIMESTAMP.equals(now));
+  }
+
+  /// Returns an expression in which the column is cast to text, unless it is cast or tested for
+  /// NULL.
+  private String asText(String expression) {
     return StoredSql.print(
-        StoredSql.parse(condition),
+        StoredSql.parse(expression),
         new Spelling() {
           @Override
           public @Nullable String insteadOf(Expression part) {
@@ -414,15 +426,15 @@ final class TypeChanger {
     return "CAST(%s AS %s)".formatted(Printer.print(operand), name);
   }
 
-  /// Returns the resolved literals of a condition; empty if the condition does not bind.
-  private ResolvedLiterals literals(Expression condition, TableDescriptor of) {
+  /// Returns the resolved literals of an expression; empty if it does not bind.
+  private ResolvedLiterals literals(Expression expression, TableDescriptor of) {
     ResolvedLiterals literals = new ResolvedLiterals();
     RowExpressions expressions =
         RowExpressions.over(
             SystemTables.viewForStoredSql(editor.snapshot()), editor.session(), relation(of));
     expressions.onLiteral(literals::add);
     try {
-      var _ = expressions.condition(condition);
+      var _ = expressions.bind(expression);
       return literals;
     } catch (SqlError _) {
       return new ResolvedLiterals();
