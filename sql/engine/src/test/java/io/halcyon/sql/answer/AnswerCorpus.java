@@ -174,7 +174,8 @@ public final class AnswerCorpus {
           "unchecked",
           "introspection",
           "lateral-guards",
-          "retyped-indexes");
+          "retyped-indexes",
+          "extension-namesakes");
 
   private AnswerCorpus() {}
 

@@ -7,12 +7,14 @@ import io.halcyon.sql.ast.Expression.CallQuantifier;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.bound.CustomNames;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.CandidateChoice;
 import io.halcyon.sql.function.CandidateChoice.Candidate;
 import io.halcyon.sql.function.Cast;
 import io.halcyon.sql.function.Casts;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Polymorphism;
 import io.halcyon.sql.function.Signatures;
@@ -210,8 +212,7 @@ final class CallBinder {
   }
 
   private boolean hasExactMatch(QualifiedName name, Given given) {
-    return Lists.any(
-        candidates(functions(name), given), each -> each.arguments().equals(given.types()));
+    return Lists.any(candidates(name, given), each -> each.arguments().equals(given.types()));
   }
 
   private Choice choose(
@@ -231,7 +232,7 @@ final class CallBinder {
   private Choice best(
       String kind, QualifiedName name, Given given, Position at, Expression.@Nullable Call call) {
     List<SqlType> actual = given.types();
-    List<Candidate<Match>> candidates = candidates(functions(name), given);
+    List<Candidate<Match>> candidates = candidates(name, given);
     List<Candidate<Match>> matching =
         Lists.filter(candidates, each -> each.arguments().equals(actual));
     if (matching.isEmpty()) {
@@ -265,6 +266,25 @@ final class CallBinder {
     boolean yields =
         first.function().variadicElement() != null && second.function().variadicElement() == null;
     return new Match(yields ? second : first, first.function().isOfUsers());
+  }
+
+  /// Leaves out the functions that yield to a user's; see {@link CustomNames#yields}.
+  private List<Candidate<Match>> candidates(QualifiedName name, Given given) {
+    List<Function> all = functions(name);
+    if (Lists.any(all, Function::isOfUsers) && Lists.any(all, each -> Extension.of(each) != null)) {
+      List<SqlType> types = given.types();
+      List<String> schema = name.parts().subList(0, name.parts().size() - 1);
+      List<Candidate<Match>> found =
+          candidates(
+              Lists.filter(all, each -> !coercion.custom.yields(Extension.of(each), schema, types)),
+              given);
+      if (Lists.any(
+          CandidateChoice.matching(types, found, coercion.casts(name.at())),
+          each -> each.target().choice().function().isOfUsers())) {
+        return found;
+      }
+    }
+    return candidates(all, given);
   }
 
   private List<Candidate<Match>> candidates(List<Function> functions, Given given) {

@@ -130,24 +130,31 @@ final class OperatorBinder {
         byId
             ? List.of()
             : plausible(ExtensionOperators.candidates(catalog, name, types, at), types);
-    // Unless its schema is named, an untrusted role's operator takes only the calls that no other
-    // operator accepts.
-    List<Operator> fitting =
-        fitting(
-            merged(
-                system,
-                Lists.filter(
-                    offered, each -> each.isTrustedWith(types) || !name.schema().isEmpty()),
-                types),
-            types,
-            at);
-    if (fitting.isEmpty() && !offered.isEmpty()) {
-      fitting = fitting(merged(system, offered, types), types, at);
-    }
+    List<Operator> fitting = fitting(name, system, offered, types, at);
     if (fitting.size() != 1) {
       throw notFound(name.symbol(), types, !fitting.isEmpty(), at);
     }
+    // Unless its schema is named, an untrusted role's operator takes only the calls that no other
+    // operator accepts.
+    if (name.schema().isEmpty() && isAmong(fitting.getFirst(), offered)) {
+      List<CustomNames.Offered> trusted = Lists.filter(offered, each -> each.isTrustedWith(types));
+      if (!isAmong(fitting.getFirst(), trusted)
+          && !fitting(name, system, trusted, types, at).isEmpty()) {
+        throw new SqlError(
+                SqlState.INSUFFICIENT_PRIVILEGE,
+                "operator %s belongs to an untrusted role, and would replace another"
+                    .formatted(described(name.symbol(), operands(fitting.getFirst()))),
+                at)
+            .withHint(
+                "Choose one with OPERATOR(schema.%s), or change its owner."
+                    .formatted(name.symbol()));
+      }
+    }
     return fitting.getFirst();
+  }
+
+  private static boolean isAmong(Operator operator, List<CustomNames.Offered> offered) {
+    return Lists.any(offered, each -> each.operator().id() == operator.id());
   }
 
   /// Returns the candidates in search path order. Each hides later ones with the same operand
@@ -159,7 +166,7 @@ final class OperatorBinder {
       return system;
     }
     List<Operator> before = new ArrayList<>();
-    List<Operator> after = new ArrayList<>(system);
+    List<Operator> after = new ArrayList<>(Lists.filter(system, each -> !Extension.has(each)));
     List<Operator> last = new ArrayList<>();
     List<Operator> ordered = new ArrayList<>();
     for (CustomNames.Offered each : offered) {
@@ -170,7 +177,8 @@ final class OperatorBinder {
         (isDeclaredAlike(declared, types) ? ordered : last).add(each.operator());
       }
     }
-    List.of(before, after, last).forEach(ordered::addAll);
+    // As with functions, a user's operator hides an extension's.
+    List.of(before, after, Lists.filter(system, Extension::has), last).forEach(ordered::addAll);
     Map<List<SqlType>, Operator> visible = new LinkedHashMap<>();
     ordered.forEach(each -> visible.putIfAbsent(operands(each), each));
     return List.copyOf(visible.values());
@@ -185,6 +193,25 @@ final class OperatorBinder {
       }
     }
     return true;
+  }
+
+  /// Leaves out the operators that yield to a user's; see {@link CustomNames#yields}.
+  private List<Operator> fitting(
+      OperatorName name,
+      List<Operator> system,
+      List<CustomNames.Offered> offered,
+      List<SqlType> types,
+      Position at) {
+    if (!offered.isEmpty()) {
+      List<Operator> found =
+          Lists.filter(
+              system, each -> !coercion.custom.yields(Extension.of(each), name.schema(), types));
+      List<Operator> fitting = fitting(merged(found, offered, types), types, at);
+      if (fitting.size() == 1 && isAmong(fitting.getFirst(), offered)) {
+        return fitting;
+      }
+    }
+    return fitting(merged(system, offered, types), types, at);
   }
 
   /// Returns the best candidate, all that accept the types if none is best, or none.

@@ -5,9 +5,11 @@ import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.InformationDomains;
 import io.halcyon.sql.type.IntervalFields;
@@ -57,6 +59,10 @@ public final class TypeBinder {
                   "domain %s outside a cast".formatted(String.join(".", name.name().parts())),
                   name.at())
               .withHint("Use its base type, %s.".formatted(castOnly.displayName()));
+    }
+    boolean core = type.declaredOid() < CatalogSnapshot.FIRST_USER_ID && !Extension.has(type);
+    if (core && name.name().parts().size() == 1 && !name.at().stored()) {
+      catalog.customNames().requireUnshadowed(name.name().last());
     }
     catalog.references().type(type, name.name().at());
     return decorated(type, name);

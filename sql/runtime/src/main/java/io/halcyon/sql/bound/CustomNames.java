@@ -1,6 +1,7 @@
 package io.halcyon.sql.bound;
 
 import io.halcyon.sql.error.Position;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.function.UserCasts;
@@ -34,6 +35,19 @@ public interface CustomNames {
   default List<Offered> operators(List<String> schema, String symbol, boolean prefix) {
     return List.of();
   }
+
+  /// Returns whether an extension's function or operator gives way to a user's that accepts the
+  /// arguments, because PostgreSQL would not find it.
+  ///
+  /// @param extension null for a core object
+  /// @param schema that of the call; empty for the search path
+  default boolean yields(@Nullable Extension extension, List<String> schema, List<SqlType> types) {
+    return false;
+  }
+
+  /// @param type the unqualified name of a core type
+  /// @throws io.halcyon.sql.error.SqlError 0A000 if PostgreSQL would find a user's type
+  default void requireUnshadowed(String type) {}
 
   default UserCasts casts() {
     return UserCasts.NONE;

@@ -205,7 +205,10 @@ public final class CatalogView implements Catalog {
     String last = name.getLast();
     for (String schema : schemas(name)) {
       RelationDescriptor computed = virtual.getOrDefault(schema, Map.of()).get(last);
-      if (computed != null) {
+      if (computed != null
+          && !(inside == null
+              && Extension.hasView(last)
+              && hides(Extension.PG_STAT_STATEMENTS, schemas(name), last))) {
         return computed;
       }
       Relation found = inside == null ? stored(schema, last) : null;
@@ -317,11 +320,7 @@ public final class CatalogView implements Catalog {
       return id.kind() == IdName.Kind.OBJECT ? null : snapshot.findType(id.id());
     }
     SqlType builtIn = Catalog.BUILT_IN.type(name);
-    // User-defined types with these names may predate the built-in ones.
-    if (builtIn != null
-        && !((builtIn.equals(Types.VECTOR) || builtIn.equals(Types.HSTORE))
-            && userType(name) != null)
-        && !(Extension.needsVersion17(builtIn.oid()) && hidesExtensionType(name, builtIn))) {
+    if (builtIn != null && !(Extension.has(builtIn) && hidesExtensionType(name, builtIn))) {
       return builtIn;
     }
     UserDefinedType userType = userType(name);
@@ -341,13 +340,27 @@ public final class CatalogView implements Catalog {
         : of.domain() == null ? Types.arrayOf(of) : DomainDescriptor.arrayOf(of);
   }
 
-  /// A table hides an extension's type with its row type only until the extension is created.
   private boolean hidesExtensionType(List<String> name, SqlType type) {
-    return userType(name) != null
-        || (find(name) != null && !isCreatedIn(Extension.of(type), schemas(name)));
+    String own = type.isArray() ? name.getLast().substring(1) : name.getLast();
+    return hides(Extension.of(type), schemas(name), own);
   }
 
-  private boolean isCreatedIn(Extension extension, List<String> schemas) {
+  /// Returns whether a user's type or relation comes before a schema in which the extension was
+  /// created. In that schema, the extension wins only over a relation.
+  private boolean hides(Extension extension, List<String> schemas, String own) {
+    for (String schema : schemas) {
+      if (userType(List.of(schema, own)) != null) {
+        return true;
+      } else if (isCreatedIn(extension, List.of(schema))) {
+        return false;
+      } else if (stored(schema, own) != null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  boolean isCreatedIn(Extension extension, List<String> schemas) {
     for (String name : schemas) {
       SchemaDescriptor schema = snapshot.schema(name);
       if (schema != null && schema.extensions().contains(extension.sqlName())) {

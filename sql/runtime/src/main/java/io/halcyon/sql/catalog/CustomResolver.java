@@ -3,6 +3,7 @@ package io.halcyon.sql.catalog;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.CustomNames;
 import io.halcyon.sql.error.Position;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.function.UserCasts;
@@ -113,6 +114,23 @@ public record CustomResolver(
     CatalogSnapshot catalog = view.snapshot();
     Descriptor type = catalog.customObjects().definitionOf(oid);
     return type != null && catalog.owner(type.id()).id() == catalog.owner(operator.id()).id();
+  }
+
+  @Override
+  public boolean yields(@Nullable Extension extension, List<String> schema, List<SqlType> types) {
+    return extension != null
+        && !view.isCreatedIn(extension, schema.isEmpty() ? view.searchPath() : schema)
+        && !Lists.any(types, type -> Extension.has(type) && Extension.of(type) == extension);
+  }
+
+  @Override
+  public void requireUnshadowed(String type) {
+    CatalogSnapshot catalog = view.snapshot();
+    ShadowedBuiltIns.refuse(
+        List.of(type),
+        view.searchPath(),
+        catalog,
+        schema -> catalog.userType(schema, type) != null);
   }
 
   @Override

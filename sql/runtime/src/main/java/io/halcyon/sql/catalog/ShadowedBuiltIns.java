@@ -5,9 +5,9 @@ import io.halcyon.sql.lexer.QuotedName;
 import java.util.List;
 import java.util.function.IntPredicate;
 
-/// Refuses the name of a built-in collation or text search object where PostgreSQL would find a
-/// user's object. Following the search path instead would let a new object change what the body of
-/// an indexed function computes. Stateless.
+/// Refuses the name of a built-in type, collation or text search object where PostgreSQL would find
+/// a user's object. Following the search path instead would let a new object change what the body
+/// of an indexed function computes. Stateless.
 final class ShadowedBuiltIns {
   private static final String SYSTEM = "pg_catalog";
 

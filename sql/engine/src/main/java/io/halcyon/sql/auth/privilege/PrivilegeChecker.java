@@ -199,14 +199,10 @@ public final class PrivilegeChecker {
     return author.is(Attribute.SUPERUSER) || (!superuser && hasPrivilegesOf(author));
   }
 
-  /// Returns whether an operator may take a call that another would accept. Plain roles also trust
-  /// the owner of its schema and of the database.
+  /// Returns whether an operator may take a call that another would accept. Plain roles trust their
+  /// search path, as they do for functions.
   public boolean trusts(OperatorDescriptor operator) {
-    RoleDescriptor author = catalog.owner(operator.id());
-    return trusts(author)
-        || (!superuser
-            && (author.id() == catalog.owner(operator.schema()).id()
-                || author.id() == catalog.owner(catalog.database().id()).id()));
+    return !superuser || trusts(catalog.owner(operator.id()));
   }
 
   /// Returns whether the user may act as a role.

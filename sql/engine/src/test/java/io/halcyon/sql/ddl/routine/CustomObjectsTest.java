@@ -45,8 +45,18 @@ class CustomObjectsTest {
     assertThat(sql.run("insert into own default values returning b")).containsExactly("f");
     sql.run("create operator === (function = lie, leftarg = int, rightarg = int)");
     sql.run("reset role");
-    assertThat(sql.run("select 'a'::varchar = 'a'::varchar and x and y from v"))
+    assertThat(sql.run("select x and y from v")).containsExactly("t");
+    assertThat(sql.sqlState("select 'a'::varchar = 'a'::varchar")).isEqualTo("42501");
+    assertThat(sql.run("select 'a'::varchar operator(pg_catalog.=) 'a'::varchar"))
         .containsExactly("t");
+    sql.run(
+        """
+        create function same(varchar) returns boolean language sql security definer
+          as 'select $1 = $1';
+        set role plain
+        """);
+    assertThat(sql.sqlState("select same('a')")).isEqualTo("42501");
+    sql.run("reset role");
     assertThat(sql.run("select 1 =?= 1")).containsExactly("f");
   }
 
@@ -67,7 +77,21 @@ class CustomObjectsTest {
     sql.run("set role reader");
     assertThat(sql.run(both)).containsExactly("f,t");
     sql.run("reset role");
-    assertThat(sql.run(both)).containsExactly("t,t");
+    assertThat(sql.sqlState(both)).isEqualTo("42501");
+    assertThat(sql.run("select '(1,2)'::pair = '(1,3)'::pair")).containsExactly("t");
+  }
+
+  @Test
+  void theNameOfABuiltInTypeIsRefusedWhereTheSearchPathFindsAnother() {
+    sql.run(
+        """
+        create domain date as text; create domain "timestamp" as text;
+        create view v as select '2024-1-2'::date;
+        set search_path = public, pg_catalog
+        """);
+    assertThat(sql.sqlState("create table t (d date)")).isEqualTo("0A000");
+    assertThat(sql.run("select *, 'a'::public.date, '2024-1-2'::timestamp from v"))
+        .containsExactly("2024-01-02,a,2024-01-02 00:00:00");
   }
 
   @Test
