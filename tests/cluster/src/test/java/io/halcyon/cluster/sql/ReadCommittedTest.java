@@ -334,7 +334,7 @@ class ReadCommittedTest {
   }
 
   @Test
-  void anOldIndexEntryOfADeletedRowIsNotCorruption() {
+  void anOldIndexEntryOfADeletedRowIsNotCorruption() throws Exception {
     sql.update(
         """
         CREATE TABLE crates (id int PRIMARY KEY, bay int, n int);
@@ -343,13 +343,14 @@ class ReadCommittedTest {
         CREATE FUNCTION in_bay() RETURNS bigint STABLE LANGUAGE sql AS 'SELECT sum(n) FROM crates WHERE bay = 1';
         CREATE FUNCTION in_all() RETURNS bigint LANGUAGE sql AS 'SELECT sum(n) FROM crates'
         """);
-    // The stable function must see the row, of which the transaction has no version left.
-    assertThatThrownBy(() ->
-            after(
+    var row =
+        after(
                 List.of("UPDATE crates SET bay = 2"),
-                second -> second.query("DELETE FROM crates RETURNING in_bay(), in_all()")))
-        .isInstanceOfSatisfying(
-            SqlException.class, e -> assertThat(e.sqlState()).isEqualTo("0A000"));
+                second -> second.query("DELETE FROM crates RETURNING in_bay(), in_all() IS NULL"))
+            .getFirst();
+
+    assertThat(row.getLong(0)).isOne();
+    assertThat(row.getBoolean(1)).isTrue();
   }
 
   @ParameterizedTest

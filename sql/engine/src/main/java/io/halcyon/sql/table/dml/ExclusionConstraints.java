@@ -24,7 +24,7 @@ import io.halcyon.sql.table.scan.RowSource;
 import io.halcyon.sql.table.scan.TableRowLocker;
 import io.halcyon.sql.table.scan.TransactionTables;
 import io.halcyon.sql.table.write.DeferredConstraints;
-import io.halcyon.sql.table.write.StatementWriteBuffer;
+import io.halcyon.sql.table.write.StatementWrites;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
 import java.util.ArrayList;
@@ -53,7 +53,7 @@ public final class ExclusionConstraints {
   private static final String SAVEPOINT = "exclusion check";
 
   private final TableModifier tableModifier;
-  private final StatementWriteBuffer writes;
+  private final StatementWrites writes;
   // The entries whose check is repeated at commit, by constraint id and storage.
   private final Map<List<Integer>, UncheckedEntries> repeated = new LinkedHashMap<>();
   private int repeatedCount;
@@ -61,7 +61,7 @@ public final class ExclusionConstraints {
   /// The keys of the entries that a statement has written, in row order.
   record UncheckedEntries(TableDescriptor table, IndexDescriptor index, List<byte[]> keys) {}
 
-  ExclusionConstraints(TableModifier tableModifier, StatementWriteBuffer writes) {
+  ExclusionConstraints(TableModifier tableModifier, StatementWrites writes) {
     this.writes = writes;
     this.tableModifier = tableModifier;
   }

@@ -16,7 +16,7 @@ import io.halcyon.sql.table.PartitionRouter;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.scan.MovedRows;
 import io.halcyon.sql.table.scan.TableCounts;
-import io.halcyon.sql.table.write.StatementWriteBuffer;
+import io.halcyon.sql.table.write.StatementWrites;
 import io.halcyon.sql.table.write.TableWriter;
 import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.value.Batch;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// triggers. Owned by the session's thread.
 public final class RowWriter {
   private final TableModifier tableModifier;
-  private final StatementWriteBuffer writes;
+  private final StatementWrites writes;
   private final Triggers triggers;
   private final ForeignKeys foreignKeys;
   private final ReferentialActions referentialActions;
@@ -48,7 +48,7 @@ public final class RowWriter {
 
   RowWriter(
       TableModifier tableModifier,
-      StatementWriteBuffer writes,
+      StatementWrites writes,
       Triggers triggers,
       ForeignKeys foreignKeys,
       ReferentialActions referentialActions,

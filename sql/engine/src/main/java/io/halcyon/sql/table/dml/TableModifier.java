@@ -26,7 +26,7 @@ import io.halcyon.sql.table.write.DeferredUniqueEntries;
 import io.halcyon.sql.table.write.PendingInserts;
 import io.halcyon.sql.table.write.Prefetches;
 import io.halcyon.sql.table.write.RetainedRows;
-import io.halcyon.sql.table.write.StatementWriteBuffer;
+import io.halcyon.sql.table.write.StatementWrites;
 import io.halcyon.sql.table.write.TableWriter;
 import io.halcyon.sql.table.write.UniqueCheck;
 import io.halcyon.sql.value.Batch;
@@ -54,7 +54,7 @@ public final class TableModifier {
   private final LongFunction<TableLayout> layouts;
   private final TableReader tables;
   private final Isolation isolation;
-  private final StatementWriteBuffer writes;
+  private final StatementWrites writes;
   private final Prefetches prefetches;
   private final DeferredConstraints deferredConstraints;
   private final DeferredUniqueEntries deferredUnique;
@@ -91,7 +91,7 @@ public final class TableModifier {
     this.transaction = storage.storage();
     this.isolation = options.mode().isolation();
     this.prefetches = new Prefetches(transaction, tables.locks(), isolation);
-    this.writes = new StatementWriteBuffer(storage, tables, prefetches, rowVersion);
+    this.writes = new StatementWrites(storage, tables, prefetches, rowVersion);
     this.exclusions = new ExclusionConstraints(this, writes);
     this.suspended = new SuspendedStatements(this, storage);
     this.triggers = new Triggers(this);

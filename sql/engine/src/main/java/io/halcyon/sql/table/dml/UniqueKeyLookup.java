@@ -22,7 +22,7 @@ import io.halcyon.sql.table.scan.EntrySource.RangeReadOptions;
 import io.halcyon.sql.table.scan.RowDecoder;
 import io.halcyon.sql.table.scan.RowSource;
 import io.halcyon.sql.table.scan.TableRowLocker;
-import io.halcyon.sql.table.write.StatementWriteBuffer;
+import io.halcyon.sql.table.write.StatementWrites;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ public final class UniqueKeyLookup {
   private static final int ROUNDS_MAX = 100;
 
   private final TableModifier tableModifier;
-  private final StatementWriteBuffer writes;
+  private final StatementWrites writes;
   private final TableDescriptor table;
   private final EvaluationContext context;
 
@@ -57,7 +57,7 @@ public final class UniqueKeyLookup {
 
   UniqueKeyLookup(
       TableModifier tableModifier,
-      StatementWriteBuffer writes,
+      StatementWrites writes,
       TableDescriptor table,
       EvaluationContext context) {
     this.tableModifier = tableModifier;

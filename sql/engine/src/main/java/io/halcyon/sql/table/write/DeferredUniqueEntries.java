@@ -31,7 +31,7 @@ public final class DeferredUniqueEntries {
   /// The memory overhead of an entry, excluding its keys and values.
   private static final int ENTRY_BYTES = 128;
 
-  private final StatementWriteBuffer writes;
+  private final StatementWrites writes;
   private final Consumer<DeferredConstraints.PendingAction> deferCheck;
   private final IntConsumer beforeMove;
   // All own keys that were ever written. A rollback to a savepoint may have removed some, so only a
@@ -44,7 +44,7 @@ public final class DeferredUniqueEntries {
   /// @param deferCheck receives the deferred checks
   /// @param beforeMove receives the table id before entries are moved
   public DeferredUniqueEntries(
-      StatementWriteBuffer writes,
+      StatementWrites writes,
       Consumer<DeferredConstraints.PendingAction> deferCheck,
       IntConsumer beforeMove) {
     this.writes = writes;
@@ -139,7 +139,7 @@ public final class DeferredUniqueEntries {
       List<Entry> entries,
       Function<@Nullable Object[], SqlError> duplicate) {
     beforeMove.accept(table.id());
-    StatementWriteBuffer.TableWrites stored = writes.to(table);
+    StatementWrites.TableWrites stored = writes.to(table);
     List<byte @Nullable []> own = stored.getOwn(Lists.map(entries, each -> each.places().own()));
     List<Integer> remaining =
         IntStream.range(0, entries.size()).filter(i -> own.get(i) != null).boxed().toList();

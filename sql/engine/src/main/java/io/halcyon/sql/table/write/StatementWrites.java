@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The keys of tables as DML writes and checks them. It sees all of the transaction's writes, those
 /// of the running statement included. Owned by the session's thread.
-public final class StatementWriteBuffer {
+public final class StatementWrites {
   /// The limit of a transaction's keys in {@link io.halcyon.sql.storage.HeldLocks#lockRemoved},
   /// whose locks count towards no other limit.
   private static final int REMOVAL_LOCKS_MAX = 10_000;
@@ -38,7 +38,7 @@ public final class StatementWriteBuffer {
   private int removalLocks;
   private PendingInserts.@Nullable Checks lateChecks;
 
-  public StatementWriteBuffer(
+  public StatementWrites(
       TransactionTables storage,
       TableReader tables,
       Prefetches prefetches,
@@ -215,7 +215,7 @@ public final class StatementWriteBuffer {
         return false;
       }
       List<byte[]> keys = Lists.map(claims, EntryWrites.KeyClaim::key);
-      List<EntryWrites.KeyClaim> detached = Lists.map(claims, StatementWriteBuffer::detached);
+      List<EntryWrites.KeyClaim> detached = Lists.map(claims, StatementWrites::detached);
       if (tables.locks().locksInsertedKeys(table, keys.size())) {
         lateChecks.add(
             List.of(),
