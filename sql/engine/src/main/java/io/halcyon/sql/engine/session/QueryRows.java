@@ -18,12 +18,12 @@ final class QueryRows implements Rows {
   private final BatchSource source;
   private long wanted;
 
-  QueryRows(List<OutputColumn> columns, Executor executor, BatchSource rows) {
+  QueryRows(List<OutputColumn> columns, Executor executor, BatchSource rows, boolean writes) {
     this.columns = columns;
     this.executor = executor;
     // The inserts of a function's calls for one batch share their requests.
     this.source =
-        executor.callOrder().rowByRow()
+        writes
             ? BatchSources.coalesced(rows, columns, () -> Math.clamp(wanted, 1, Batch.ROWS))
             : rows;
   }
@@ -31,13 +31,19 @@ final class QueryRows implements Rows {
   /// Plans a query.
   ///
   /// @param lazy whether the plan is started only when the first row is fetched
+  /// @param writes whether its functions may write
   static QueryRows open(
-      BoundQuery query, Executor executor, EvaluationContext context, boolean lazy) {
+      BoundQuery query,
+      Executor executor,
+      EvaluationContext context,
+      boolean lazy,
+      boolean writes) {
     executor.locks().setResultQuery(query);
     return new QueryRows(
         query.columns(),
         executor,
-        lazy ? executor.openLazily(query, context) : executor.open(query, context));
+        lazy ? executor.openLazily(query, context) : executor.open(query, context),
+        writes);
   }
 
   @Override

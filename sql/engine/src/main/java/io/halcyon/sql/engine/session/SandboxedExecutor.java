@@ -182,6 +182,7 @@ final class SandboxedExecutor implements StatementExecutor {
                     query,
                     executor,
                     executor.context(withServices(sessionContext), Arrays.asList(parameters)),
+                    false,
                     false));
   }
 

@@ -237,7 +237,10 @@ record StatementDispatcher(
         boolean lazy = !execution.options().isImplicit() && !statement.locksRows();
         ScopedRows rows =
             new ScopedRows(
-                scope, transaction, frame, QueryRows.open(query, executor, evaluation, lazy));
+                scope,
+                transaction,
+                frame,
+                QueryRows.open(query, executor, evaluation, lazy, frame.allowed() == Reach.WRITES));
         if (transaction.hasSnapshotPerStatement() && !statement.isTableless()) {
           transaction.statementStack().snapshots().addCursor(frame, rows::currentSnapshot);
         }

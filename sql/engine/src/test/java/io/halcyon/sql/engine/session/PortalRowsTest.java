@@ -48,7 +48,7 @@ class PortalRowsTest {
     List<OutputColumn> columns = List.of(new OutputColumn("n", Types.INT8, -1));
     PortalRows rows =
         new PortalRows(
-            new QueryRows(columns, Executor.withoutTables(), new Numbered()),
+            new QueryRows(columns, Executor.withoutTables(), new Numbered(), false),
             memory.statement(() -> false),
             _ -> {});
     rows.materialize();
