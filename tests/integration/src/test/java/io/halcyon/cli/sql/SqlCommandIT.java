@@ -130,6 +130,19 @@ class SqlCommandIT {
         piped("DELETE FROM goods;\n\\copy goods FROM '" + file + "' WITH (FORMAT csv)\n\\copy x");
     assertThat(back.out()).isEqualTo("DELETE 2\nCOPY 2\n");
     assertThat(back.code()).isEqualTo(1);
+    Run again =
+        piped(
+            """
+            COPY goods FROM stdin \\g
+            3\tpear
+            \\.
+            DELETE FROM goods WHERE id = 3 \\g
+            \\g
+            \\COPY (SELECT 1) TO STDOUT
+            DELETE FROM goods \\g file
+            """);
+    assertThat(again.out()).isEqualTo("COPY 1\nDELETE 1\nDELETE 0\n1\n");
+    assertThat(again.err()).contains("\\g: files, pipes and options are not supported");
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ final class Interpreter {
   private boolean aborted;
 
   private boolean quit;
+  private @Nullable String lastStatement;
 
   /// @param routers the addresses that `\conninfo` shows
   Interpreter(
@@ -198,7 +200,7 @@ final class Interpreter {
         // After a refused encoding, the rest would be decoded wrongly or copy data be run as SQL.
         aborted |=
             e instanceof IllegalArgumentException
-                && (!item.isCommand() || command.startsWith("\\copy"));
+                && (!item.isCommand() || command.toLowerCase(Locale.ROOT).startsWith("\\copy"));
       } finally {
         terminal.flush();
       }
@@ -213,6 +215,7 @@ final class Interpreter {
     }
 
     private boolean statement(String sql) throws IOException {
+      lastStatement = sql;
       Optional<CopyStatement> copy =
           CopyStatement.of(sql).filter(CopyStatement::usesStandardStream);
       if (copy.isPresent()) {
@@ -237,7 +240,8 @@ final class Interpreter {
 
     private boolean command(String text) throws IOException {
       String[] words = text.split("\\s+", 2);
-      String command = words[0].replaceFirst(";$", "");
+      // As in psql, this is the only command that has any case.
+      String command = words[0].replaceFirst(";$", "").replaceFirst("(?i)^\\\\copy$", "\\\\copy");
       String argument = words.length > 1 ? words[1] : "";
       state.requireAllowed(command);
       return switch (command) {
@@ -245,6 +249,12 @@ final class Interpreter {
         case "\\ir", "\\include_relative" ->
             runFile(file == null ? included(argument) : file.resolveSibling(included(argument)));
         case "\\copy" -> copy(argument.replaceFirst(";$", ""));
+        case "\\g" -> {
+          if (!argument.isEmpty()) {
+            throw new IllegalArgumentException("files, pipes and options are not supported");
+          }
+          yield lastStatement == null || statement(lastStatement);
+        }
         case "\\c", "\\connect", "\\encoding" -> {
           aborted = true;
           boolean worked = commands.run(command, argument);

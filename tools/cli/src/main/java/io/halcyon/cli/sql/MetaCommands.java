@@ -27,6 +27,7 @@ final class MetaCommands {
           "\\echo",
           "\\encoding",
           "\\format",
+          "\\g",
           "\\i",
           "\\ir",
           "\\l",
@@ -106,6 +107,7 @@ final class MetaCommands {
         \\x              rows as lines of columns, on or off
         \\timing         how long statements take, on or off
         \\format FORMAT  table, csv, spreadsheet (CSV in which formulas are text) or json
+        \\g              ends a statement, as a semicolon does; alone, repeats the last one
         \\i FILE         runs a script; \\ir FILE, relative to the current script
         \\c DATABASE     connects to another database
         \\encoding NAME  encoding of scripts and of \\copy files

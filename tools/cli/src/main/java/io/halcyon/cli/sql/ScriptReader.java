@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// STDIN`, which begins on the next line. There is no read-ahead, so a statement can change the
 /// encoding of the text that follows it. Not thread-safe.
 final class ScriptReader {
-  /// A statement without its semicolon, or a command with its backslash.
+  /// A statement without its semicolon or `\g`, or a command with its backslash.
   ///
   /// @param line the line on which the item begins
   /// @param terminated false if the script ends in the middle of the statement
@@ -65,8 +65,7 @@ final class ScriptReader {
         return null;
       }
       if (token.is("\\")) {
-        String rest = input.readLine();
-        return new Item(("\\" + (rest == null ? "" : rest)).strip(), line, true);
+        return command();
       }
       if (token.is(";")
           || token.is("\uFEFF")
@@ -80,12 +79,30 @@ final class ScriptReader {
     }
   }
 
+  /// Reads a command whose backslash has been read.
+  private Item command() throws IOException {
+    long line = input.line();
+    String rest = input.readLine();
+    if (rest != null && rest.strip().matches("g;?")) {
+      // Data for the statement that this runs begins here.
+      deferred = new ScriptReader(TextInput.of(""), variables);
+    }
+    return new Item(("\\" + (rest == null ? "" : rest)).strip(), line, true);
+  }
+
   private Item statement(StringBuilder text, Token first, long line) throws IOException {
     StatementBoundary boundary = new StatementBoundary();
     boolean afterColon = false;
     for (Token token = first; token != null; token = lexer.next()) {
       if (token.kind() != Kind.BLANK && boundary.endsAt(token)) {
         return new Item(text.toString().strip(), line, true);
+      }
+      if (token.is("\\") && input.peek() == 'g') {
+        // The other forms, such as `\gset`, are refused, and their statement must not run.
+        Item command = command();
+        return command.text().matches("\\\\g;?")
+            ? new Item(text.toString().strip(), line, true)
+            : command;
       }
       String value = afterColon ? variables.substitute(token) : null;
       if (value != null) {

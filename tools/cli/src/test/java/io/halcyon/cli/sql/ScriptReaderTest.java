@@ -55,6 +55,20 @@ class ScriptReaderTest {
   }
 
   @Test
+  void backslashGEndsAStatement() throws IOException {
+    assertThat(statements("SELECT '\\g'\\g\nSELECT (2\n\\g \r\n\\g\nSELECT 3"))
+        .containsExactly("SELECT '\\g'", "SELECT (2", "\\g", "SELECT 3");
+    assertThat(SqlLineParser.isWhole("SELECT 1 \\g")).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\\g file", "\\gset", "\\gexec"})
+  void itsOtherFormsReplaceTheStatement(String command) throws IOException {
+    assertThat(statements("DELETE FROM t " + command + "\nSELECT 2"))
+        .containsExactly(command, "SELECT 2");
+  }
+
+  @Test
   void aQuoteThatIsNotClosedIsNotWhole() {
     assertThat(List.of("SELECT 'a;", "SELECT $x$;", "SELECT 1 /* ;", "SELECT \"a\\;\"", "/* a"))
         .noneMatch(SqlLineParser::isWhole);
