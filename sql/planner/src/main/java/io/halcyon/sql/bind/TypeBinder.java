@@ -48,7 +48,7 @@ public final class TypeBinder {
   /// Resolves a type name.
   public Typed bind(TypeName name) {
     if (name.percentType()) {
-      throw SqlError.unsupported("%TYPE", name.at());
+      return new Typed(ColumnTypes.of(name, catalog), -1);
     }
     @Nullable SqlType type = catalog.type(name.name().parts());
     if (type == null) {

@@ -33,9 +33,10 @@ record PlpgsqlDeclarations(PlpgsqlSqlExecutor sqlExecutor, Variables variables) 
     boolean isRow = declaration.row();
     try {
       columns = shape == null ? null : columns(shape, declaration);
-    } catch (SqlError noType) {
-      columns = columnsOfTable(declaration.type(), noType);
-      isRow = true;
+    } catch (SqlError missing) {
+      isRow = !missing.sqlState().equals(SqlState.UNDEFINED_TABLE);
+      columns =
+          isRow ? columnsOfTable(declaration.type(), missing) : ofComposite(declaration, missing);
     }
     declare(declaration, columns, isRow);
   }
@@ -58,6 +59,21 @@ record PlpgsqlDeclarations(PlpgsqlSqlExecutor sqlExecutor, Variables variables) 
         throw refused;
       }
     }
+  }
+
+  /// Returns the one column that has the type of `composite%ROWTYPE` or `composite.field%TYPE`.
+  private List<OutputColumn> ofComposite(Step.Declaration declaration, SqlError noTable) {
+    List<String> type = new ArrayList<>(QuotedName.parts(declaration.type()));
+    String field = declaration.row() ? "" : "." + QuotedName.of(type.removeLast());
+    String value = "SELECT (NULL::%s)".formatted(QuotedName.joined(type));
+    try {
+      if (sqlExecutor.columns(value).getFirst().type().isComposite()) {
+        return sqlExecutor.columns(value + field);
+      }
+    } catch (SqlError e) {
+      throw e.sqlState().equals(SqlState.UNDEFINED_OBJECT) ? noTable : e;
+    }
+    throw noTable;
   }
 
   /// A temporary table has no row type, but its name can still be the type of a variable.
