@@ -248,7 +248,8 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) 
         old.restricted(),
         old.overloads(),
         aggregate(old.aggregate()),
-        old.bound());
+        old.bound(),
+        old.hints());
   }
 
   private @Nullable AggregateDefinition aggregate(@Nullable AggregateDefinition old) {

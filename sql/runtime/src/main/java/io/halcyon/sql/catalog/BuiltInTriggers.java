@@ -45,7 +45,8 @@ public final class BuiltInTriggers {
         false,
         false,
         null,
-        false);
+        false,
+        null);
   }
 
   public static boolean has(int id) {

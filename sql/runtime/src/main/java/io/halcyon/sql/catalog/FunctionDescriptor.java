@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param aggregate null unless it is an aggregate, which has no body
 /// @param bound whether the body is a `RETURN` or `BEGIN ATOMIC` body in stored form, whose names
 ///   were resolved when it was created (docs/internals/stored-sql.md)
+/// @param hints null for the default ones
 public record FunctionDescriptor(
     int id,
     int schema,
@@ -46,7 +47,8 @@ public record FunctionDescriptor(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean restricted,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean overloads,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable AggregateDefinition aggregate,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean bound)
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean bound,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable PlannerHints hints)
     implements Descriptor {
   /// The comment that marks a `RETURN` or `BEGIN ATOMIC` body that is not bound, if its parameters
   /// can have collations. Unlike a field, it is kept by dumps and can be read by all releases.
@@ -109,6 +111,10 @@ public record FunctionDescriptor(
     parameters = List.copyOf(parameters);
     settings = Map.copyOf(settings);
     calls = Set.copyOf(calls);
+  }
+
+  public PlannerHints hintsOrDefault() {
+    return hints == null ? PlannerHints.DEFAULT : hints;
   }
 
   /// Returns the word for this kind of routine in messages.
@@ -185,14 +191,16 @@ public record FunctionDescriptor(
         restricted,
         overloads,
         aggregate,
-        bound);
+        bound,
+        hints);
   }
 
   public FunctionDescriptor with(
       Volatility newVolatility,
       boolean isStrict,
       Map<String, String> newSettings,
-      @Nullable String newComment) {
+      @Nullable String newComment,
+      @Nullable PlannerHints newHints) {
     return new FunctionDescriptor(
         id,
         schema,
@@ -214,7 +222,8 @@ public record FunctionDescriptor(
         restricted,
         overloads,
         aggregate,
-        bound);
+        bound,
+        newHints);
   }
 
   public FunctionDescriptor secured(boolean asDefiner, boolean isRestricted) {
@@ -239,7 +248,8 @@ public record FunctionDescriptor(
         isRestricted,
         overloads,
         aggregate,
-        bound);
+        bound,
+        hints);
   }
 
   /// Returns a copy with equivalent SQL for its parameter defaults and its body.
@@ -265,6 +275,7 @@ public record FunctionDescriptor(
         restricted,
         overloads,
         aggregate,
-        bound);
+        bound,
+        hints);
   }
 }

@@ -154,7 +154,7 @@ public final class Footprints {
       case SequenceDescriptor sequence -> sequence.commented(null);
       case UserDefinedType type -> (Descriptor) type.commented(null);
       case FunctionDescriptor function ->
-          function.with(function.volatility(), function.strict(), function.settings(), null);
+          function.with(function.volatility(), function.strict(), function.settings(), null, null);
       case TablespaceDescriptor tablespace -> tablespace.commented(null);
       case SubscriptionDescriptor subscription -> subscription;
       case PublicationDescriptor publication -> publication.commented(null);

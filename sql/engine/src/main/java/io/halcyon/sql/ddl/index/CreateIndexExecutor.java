@@ -192,6 +192,8 @@ public final class CreateIndexExecutor {
       parts.sort(Comparator.comparing(part -> part.typeIn(table).isRanges()));
     } else if (method == IndexMethod.GIN && !gist) {
       DeclaredClasses.declareIntArrays(parts, create);
+    } else if (method == IndexMethod.BTREE && !excludes && editor.storage().isFinalized()) {
+      DeclaredClasses.declarePatterns(parts, create);
     }
     VectorIndexOptions.Method ofVectors = method.vectorMethod();
     if (ofVectors != null) {

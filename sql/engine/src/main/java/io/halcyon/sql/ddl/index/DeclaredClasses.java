@@ -1,6 +1,7 @@
 package io.halcyon.sql.ddl.index;
 
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.IndexElement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.catalog.DeclaredClass;
@@ -18,7 +19,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the parts of indexes that keep their {@linkplain DeclaredClass declared classes}: GiST
-/// indexes, and GIN indexes with the class of `intarray`. Stateless.
+/// indexes, GIN indexes with the class of `intarray`, and B-trees with a pattern class. Stateless.
 final class DeclaredClasses {
   private static final String OF_INTARRAY = "gin__int_ops";
 
@@ -61,7 +62,7 @@ final class DeclaredClasses {
     element.classOptions().forEach(option -> options.put(option.name(), OptionText.of(option)));
     boolean implied = gist.equals(GistClass.find(null, type)) && options.isEmpty();
     return (as == IndexMethod.GIN ? part.inverted(gist.terms()) : part)
-        .declaredAs(new DeclaredClass("gist", implied ? null : gist.name(), options, place));
+        .declaredAs(new DeclaredClass("gist", implied ? null : gist.name(), options, place, false));
   }
 
   /// Records the class of `intarray` in the parts of a GIN index that name it.
@@ -70,7 +71,21 @@ final class DeclaredClasses {
     for (int i = 0; i < parts.size(); i++) {
       if (OF_INTARRAY.equals(className(create.elements().get(i)))) {
         // The parts keep their order, so they need no place.
-        parts.set(i, parts.get(i).declaredAs(new DeclaredClass("gin", OF_INTARRAY, Map.of(), -1)));
+        parts.set(
+            i, parts.get(i).declaredAs(new DeclaredClass("gin", OF_INTARRAY, Map.of(), -1, false)));
+      }
+    }
+  }
+
+  /// Records the pattern classes in the parts of an ordered index that name one.
+  static void declarePatterns(List<IndexDescriptor.Part> parts, TableStatement.CreateIndex create) {
+    for (int i = 0; i < parts.size(); i++) {
+      IndexElement element = create.elements().get(i);
+      String name = className(element);
+      if (name != null && name.endsWith("_pattern_ops")) {
+        boolean collates = !(element.collated() instanceof Expression.Collate);
+        parts.set(
+            i, parts.get(i).declaredAs(new DeclaredClass("btree", name, Map.of(), -1, collates)));
       }
     }
   }
@@ -85,7 +100,9 @@ final class DeclaredClasses {
     boolean accepted =
         declared.isGist()
             ? gist != null && gist.accepts(type) && (part.terms() != null || gist.ordered())
-            : type.elementOid() == Types.INT4_OID;
+            : declared.isOfPatterns()
+                ? OperatorClassRules.accepts(Objects.requireNonNull(declared.name()), type)
+                : type.elementOid() == Types.INT4_OID;
     if (!accepted) {
       throw new SqlError(
           SqlState.DATATYPE_MISMATCH,

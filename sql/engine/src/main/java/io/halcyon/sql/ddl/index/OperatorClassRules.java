@@ -11,12 +11,13 @@ import io.halcyon.sql.type.Types;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Validates the operator class of an index column as PostgreSQL does for the access method that a
-/// statement names. An ordered index does not store its class.
+/// statement names. An ordered index stores only a pattern class.
 record OperatorClassRules(AccessMethod method) {
   private static final String BTREE_OID = "403";
   private static final Pattern OF_BRIN =
@@ -72,9 +73,7 @@ record OperatorClassRules(AccessMethod method) {
     if (input == null || lacks(stem(ordered))) {
       throw method.noClass(name);
     }
-    SqlType accepted = Types.find(input);
-    if (!stem(ordered).equals(family(type))
-        && (accepted == null || !Casts.binaryCoercible(type, accepted))) {
+    if (!accepts(ordered, type)) {
       throw new SqlError(
           SqlState.DATATYPE_MISMATCH,
           "operator class \"%s\" does not accept data type %s".formatted(name, type.displayName()));
@@ -88,6 +87,13 @@ record OperatorClassRules(AccessMethod method) {
           "operator class \"%s\" in a unique index on type %s".formatted(name, type.displayName()),
           element.at());
     }
+  }
+
+  /// Returns whether an existing B-tree class accepts a type.
+  static boolean accepts(String className, SqlType type) {
+    SqlType accepted = Types.find(Objects.requireNonNull(INPUT_TYPES.get(className)));
+    return stem(className).equals(family(type))
+        || (accepted != null && Casts.binaryCoercible(type, accepted));
   }
 
   /// Returns whether the method has a class for points, and the element names it or none.

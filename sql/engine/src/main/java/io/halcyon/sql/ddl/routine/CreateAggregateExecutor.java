@@ -12,6 +12,7 @@ import io.halcyon.sql.bind.TypeBinder;
 import io.halcyon.sql.catalog.AggregateDefinition;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Parameter;
+import io.halcyon.sql.catalog.PlannerHints;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.OptionText;
@@ -106,12 +107,11 @@ public final class CreateAggregateExecutor {
   private void addOption(Option option) {
     if (OPTIMIZATIONS.contains(option.name())) {
       editor.notice("aggregate attribute \"%s\" has no effect".formatted(option.name()));
-    } else if (SUPPORTED_ATTRIBUTES.contains(option.name())) {
-      options.put(option.name(), option);
-    } else {
+    } else if (!SUPPORTED_ATTRIBUTES.contains(option.name())) {
       throw SqlError.unsupported(
           "aggregate attribute \"%s\"".formatted(option.name()), option.at());
     }
+    options.put(option.name(), option);
   }
 
   private List<Parameter> parameters() {
@@ -164,6 +164,16 @@ public final class CreateAggregateExecutor {
       throw invalid("aggregate %s must be specified".formatted(option));
     }
     return OptionText.name(given);
+  }
+
+  private @Nullable PlannerHints hints() {
+    String word = text("parallel");
+    PlannerHints usual = PlannerHints.DEFAULT;
+    return word == null
+        ? null
+        : FunctionAttributes.stored(
+            new PlannerHints(FunctionAttributes.parallel(word), usual.cost(), usual.rows()),
+            editor);
   }
 
   private @Nullable String text(String option) {
@@ -251,7 +261,8 @@ public final class CreateAggregateExecutor {
             old != null && old.restricted(),
             CreateFunctionExecutor.isBuiltIn(name),
             definition,
-            false);
+            false,
+            hints());
     if (old != null) {
       new FunctionChecks(editor).requireCompatibleSignature(old, created);
     }

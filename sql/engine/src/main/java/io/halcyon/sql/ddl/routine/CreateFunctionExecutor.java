@@ -83,6 +83,7 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
             : new StandardBody(editor, create, place, parameters).stored(old);
     FunctionBodySummary summary = FunctionBodySummary.of(body.text());
     TypeName returns = create.returns();
+    boolean returnsSet = !create.returnsTable().isEmpty() || (returns != null && returns.setOf());
     return new FunctionDescriptor(
         old == null ? editor.newId() : old.id(),
         place.id(),
@@ -90,7 +91,7 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
         parameters,
         result.type(),
         result.rowsOf(),
-        !create.returnsTable().isEmpty() || (returns != null && returns.setOf()),
+        returnsSet,
         language,
         body.text(),
         attributes.volatility,
@@ -104,7 +105,8 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
         old != null && old.restricted(),
         isBuiltIn(create.name().last()),
         null,
-        body.bound());
+        body.bound(),
+        attributes.hints(returnsSet));
   }
 
   private Language language(FunctionAttributes attributes) {

@@ -42,7 +42,8 @@ public record FunctionEditor(CatalogEditor editor) {
                     attributes.volatility,
                     attributes.strict,
                     attributes.settings,
-                    function.comment())
+                    function.comment(),
+                    attributes.hints(function.returnsSet()))
                 .secured(attributes.definer, function.restricted()));
     return "ALTER " + alter.routine().kind().words();
   }
@@ -59,7 +60,11 @@ public record FunctionEditor(CatalogEditor editor) {
         .edit()
         .put(
             function.with(
-                function.volatility(), function.strict(), function.settings(), comment.text()));
+                function.volatility(),
+                function.strict(),
+                function.settings(),
+                comment.text(),
+                function.hints()));
     return "COMMENT";
   }
 

@@ -6,6 +6,7 @@ import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Mode;
 import io.halcyon.sql.catalog.FunctionDescriptor.Parameter;
+import io.halcyon.sql.catalog.PlannerHints;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.context.RoutineText;
 import io.halcyon.sql.error.SqlError;
@@ -15,6 +16,7 @@ import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.settings.StoredSettings;
 import io.halcyon.sql.type.SqlType;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -132,10 +134,15 @@ public record FunctionDeparser(FunctionDescriptor function, CatalogView reader)
       throw new SqlError(
           SqlState.WRONG_OBJECT_TYPE, "\"%s\" is an aggregate function".formatted(function.name()));
     }
+    PlannerHints hints = function.hintsOrDefault();
+    PlannerHints usual = PlannerHints.DEFAULT;
     String attributes =
         (function.volatility() == Function.Volatility.VOLATILE ? "" : " " + function.volatility())
+            + (hints.parallel() == usual.parallel() ? "" : " PARALLEL " + hints.parallel())
             + (function.strict() ? " STRICT" : "")
-            + (function.definer() ? " SECURITY DEFINER" : "");
+            + (function.definer() ? " SECURITY DEFINER" : "")
+            + estimate("COST", hints.cost(), usual.cost())
+            + estimate("ROWS", hints.rows(), usual.rows());
     return "CREATE OR REPLACE %s %s(%s)\n%s LANGUAGE %s\n%s%s\n"
         .formatted(
             function.kind().toUpperCase(Locale.ROOT),
@@ -145,6 +152,15 @@ public record FunctionDeparser(FunctionDescriptor function, CatalogView reader)
             function.language().name().toLowerCase(Locale.ROOT),
             (attributes.isEmpty() ? "" : attributes + "\n") + settings(),
             function.bound() ? sqlBody() : "AS " + quotedBody());
+  }
+
+  private static String estimate(String name, float value, float usual) {
+    return value == usual
+        ? ""
+        : " "
+            + name
+            + " "
+            + new BigDecimal(Float.toString(value)).stripTrailingZeros().toPlainString();
   }
 
   @Override

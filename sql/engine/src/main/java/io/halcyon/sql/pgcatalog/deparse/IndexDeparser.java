@@ -131,7 +131,8 @@ public final class IndexDeparser {
       boolean usual = one.nullsFirst() == one.descending();
       String nulls = usual ? "" : one.nullsFirst() ? " NULLS FIRST" : " NULLS LAST";
       String text = part(table, one, path, catalog);
-      if (one.collation() != null && one.collation().explicit()) {
+      boolean implied = one.declared() != null && one.declared().collates();
+      if (one.collation() != null && one.collation().explicit() && !implied) {
         text += DdlDeparser.collateClause(one.collation(), path, catalog);
       }
       parts.add(

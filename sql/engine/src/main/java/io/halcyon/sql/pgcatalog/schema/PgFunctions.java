@@ -9,6 +9,7 @@ import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Mode;
 import io.halcyon.sql.catalog.FunctionDescriptor.Parameter;
 import io.halcyon.sql.catalog.OperatorDescriptor;
+import io.halcyon.sql.catalog.PlannerHints;
 import io.halcyon.sql.catalog.RangeDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.context.SessionContext;
@@ -107,6 +108,7 @@ final class PgFunctions {
                         session.searchPath(),
                         catalog)))
             .collect(Collectors.joining(", "));
+    PlannerHints hints = function.hintsOrDefault();
     boolean plain = all.stream().allMatch(each -> each.mode() == Mode.IN);
     boolean named = all.stream().anyMatch(each -> !each.name().isEmpty());
     var _ =
@@ -115,8 +117,9 @@ final class PgFunctions {
             .set("prolang", function.language() == FunctionDescriptor.Language.SQL ? SQL : PLPGSQL)
             .set("prosecdef", function.definer())
             .set("proacl", AclColumns.acl(function, catalog, session))
-            .set("procost", 100.0)
-            .set("proparallel", "u")
+            .set("procost", (double) hints.cost())
+            .set("prorows", function.returnsSet() ? (double) hints.rows() : 0.0)
+            .set("proparallel", hints.parallel().name().substring(0, 1).toLowerCase(Locale.ROOT))
             .set(
                 "prorettype",
                 function.procedure() && function.givesParameters()
