@@ -121,7 +121,8 @@ public final class TypeModifierCoercion {
   private static void requireOfDomain(
       SqlType type, @Nullable Object value, SessionContext context) {
     Domain domain = type.domain();
-    if (domain == null) {
+    // The catalog's own texts, such as a column's value for older rows, have been checked.
+    if (domain == null || context.equals(SessionContext.FOR_TEXTS)) {
       return;
     }
     CatalogView seen = context.services().lastCatalogView();

@@ -39,6 +39,8 @@ final class CopyFrom {
   private final String table;
   private final List<OutputColumn> columns;
   private final List<Boolean> namesObjects;
+  // Whether reading a value checks the domains of its fields or bounds, which may call functions.
+  private final List<Boolean> hasDomains;
   private final List<@Nullable Object[]> rows = new ArrayList<>();
   private final long[] lines = new long[Batch.ROWS];
   // Applies each column's type modifier. Recreated for each batch, because their memory budget is
@@ -62,6 +64,12 @@ final class CopyFrom {
     this.table = table;
     this.columns = sink.columns();
     this.namesObjects = Lists.map(columns, each -> Types.containsObjectNames(each.type()));
+    this.hasDomains =
+        Lists.map(
+            columns,
+            each ->
+                each.type().isContainer()
+                    && Lists.any(each.type().withMembers(), member -> member.domain() != null));
   }
 
   /// @return how many rows were inserted
@@ -164,7 +172,13 @@ final class CopyFrom {
     @Nullable Object[] row = new @Nullable Object[columns.size()];
     for (int i = 0; i < row.length; i++) {
       Object field = fields.get(i);
-      row[i] = field == null ? null : value(i, field, line);
+      int index = i;
+      row[i] =
+          field == null
+              ? null
+              : hasDomains.get(i)
+                  ? sink.convert(session -> value(index, field, line, session))
+                  : value(i, field, line, context);
     }
     lines[rows.size()] = line;
     rows.add(row);
@@ -173,7 +187,7 @@ final class CopyFrom {
     }
   }
 
-  private Object value(int index, Object field, long line) {
+  private Object value(int index, Object field, long line, SessionContext session) {
     OutputColumn column = columns.get(index);
     SqlType type = column.type();
     try {
@@ -183,11 +197,11 @@ final class CopyFrom {
         read =
             namesObjects.get(index)
                 ? executor.lookUp(names -> TextFormats.read(type, column.modifier(), text, names))
-                : TextFormats.read(type, column.modifier(), text, context);
+                : TextFormats.read(type, column.modifier(), text, session);
       } else {
         bytes += ((byte[]) field).length;
         read = BinaryFormats.read(type, (byte[]) field, format.encoding());
-        TypeModifierCoercion.requireFields(type, read, context);
+        TypeModifierCoercion.requireFields(type, read, session);
       }
       return modifiers.get(index).apply(read);
     } catch (SqlError e) {

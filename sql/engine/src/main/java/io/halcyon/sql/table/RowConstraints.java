@@ -102,8 +102,8 @@ public final class RowConstraints {
 
   /// Returns the first violation found, or null. A domain violation is thrown instead.
   private @Nullable RowViolation firstViolation(Batch rows) {
-    domains.forEach(
-        (ordinal, check) -> check.require(rows.columns().get(ordinal), rows.size(), context));
+    domains.forEach((ordinal, check) ->
+        layout.require(check, rows.columns().get(ordinal), rows.size(), context));
     for (int i = 0; i < table.columns().size(); i++) {
       ColumnDescriptor column = table.columns().get(i);
       Vector values = rows.columns().get(i);

@@ -21,6 +21,7 @@ import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.encoding.RowCodec;
 import io.halcyon.sql.encoding.RowKeyMapping;
 import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.DomainCheck;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.index.IndexLayout;
 import io.halcyon.sql.index.IndexedTable;
@@ -39,6 +40,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -80,6 +82,7 @@ public final class TableLayout {
     this.checks = checks;
     List<BoundExpression> ofRows = new ArrayList<>(checks);
     ofRows.addAll(generated());
+    domains.values().forEach(ofRows::addAll);
     this.callsFunctions = !UserCalls.in(ofRows).isEmpty();
     this.indexed = withKeyContexts(indexed, ofRows, catalog);
     this.independentColumns = findIndependentColumns(this);
@@ -93,11 +96,10 @@ public final class TableLayout {
             .toList();
   }
 
-  /// @param ofRows the checks and generated columns
+  /// @param ofRows the checks, those of domains, and the generated columns
   private IndexedTable withKeyContexts(
       IndexedTable bound, List<BoundExpression> ofRows, CatalogSnapshot catalog) {
     List<BoundExpression> all = new ArrayList<>(ofRows);
-    domains.values().forEach(all::addAll);
     all.addAll(bound.partitionKey());
     bound.indexes().forEach(index -> all.addAll(index.computed()));
     boolean sandboxed = KeyContext.needsSandbox(all);
@@ -143,20 +145,29 @@ public final class TableLayout {
     return own == null ? statement : own.within(statement);
   }
 
-  /// Returns whether a check or a generated column calls a user-defined function.
+  /// Returns whether a check, a domain or a generated column calls a user-defined function.
   public boolean callsFunctions() {
     return callsFunctions;
   }
 
   /// Evaluates a check or a generated column in the writer's session.
   Vector evaluate(CompiledExpression expression, Batch rows, EvaluationContext context) {
-    return callsFunctions
-        ? context
-            .session()
-            .services()
-            .routineScope()
-            .storing(() -> expression.evaluate(rows, context))
-        : expression.evaluate(rows, context);
+    return storing(context, () -> expression.evaluate(rows, context));
+  }
+
+  /// Checks a column's values against its domain in the writer's session.
+  void require(DomainCheck check, Vector values, int size, EvaluationContext context) {
+    var _ =
+        storing(
+            context,
+            () -> {
+              check.require(values, size, context);
+              return values;
+            });
+  }
+
+  private Vector storing(EvaluationContext context, Supplier<Vector> work) {
+    return callsFunctions ? context.session().services().routineScope().storing(work) : work.get();
   }
 
   /// Returns the ordinals of the columns of the unique indexes that a foreign key can reference.

@@ -175,7 +175,10 @@ public final class AnswerCorpus {
           "introspection",
           "lateral-guards",
           "retyped-indexes",
-          "extension-namesakes");
+          "extension-namesakes",
+          "column-types",
+          "domain-checks",
+          "dumped-attributes");
 
   private AnswerCorpus() {}
 

@@ -1,10 +1,12 @@
 package io.halcyon.sql.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.SessionRunner;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -16,6 +18,7 @@ class RestoredUserTypesTest {
       create domain open_state as state; create domain states as state[];
       create type pair as (gone int, s state, c code); alter type pair drop attribute gone;
       create domain some_pair as pair; create type span as range (subtype = state);
+      create domain inner_code as code; create domain codes as inner_code[];
       create table r (s state)
       """;
 
@@ -28,6 +31,8 @@ class RestoredUserTypesTest {
           state[]         | {done}
           code            | a
           code[]          | {a}
+          inner_code      | a
+          codes           | {a}
           open_state      | done
           open_state[]    | {done}
           states          | {done}
@@ -69,6 +74,40 @@ class RestoredUserTypesTest {
     assertThat(new SessionRunner(source.storage).run("select x from twin")).containsExactly(value);
     new MemoryBackup(source.storage)
         .restore(new RestoreScope(List.of(), "", ""), new InMemoryStorage());
+  }
+
+  @Test
+  void theFunctionOfADomainMustExistForATable() {
+    String function =
+        "create function filled(text) returns boolean parallel safe cost 2 return $1 <> ''";
+    SessionRunner source = new SessionRunner();
+    source.run(function);
+    source.run(
+        """
+        create domain label as text check (filled(value)); create domain title as label;
+        create table t (v title); create index i on t (v text_pattern_ops); insert into t values ('a')
+        """);
+    MemoryBackup backup = new MemoryBackup(source.storage);
+    RestoreScope table = new RestoreScope(List.of("t"), "", "");
+    SessionRunner target = new SessionRunner();
+
+    assertThatThrownBy(() -> backup.restore(table, target.storage))
+        .hasMessageContaining("calls the function public.filled");
+    target.run("create table shifts_ids (n int); " + function);
+    backup.restore(table, target.storage);
+    backup.restore(new RestoreScope(List.of("t"), "", "twin"), target.storage);
+    backup.restore(new RestoreScope(List.of(), "halcyon", "again"), source.storage);
+
+    for (SessionRunner sql : List.of(target, SessionRunner.inDatabase(source.storage, "again"))) {
+      assertThat(sql.run("select v from t")).containsExactly("a");
+      assertThat(sql.sqlState("insert into t values ('')")).isEqualTo("23514");
+      assertThat(sql.sqlState("drop function filled")).isEqualTo("2BP01");
+      assertThat(
+              sql.run(
+                      "select pg_get_indexdef('i'::regclass), pg_get_functiondef('filled'::regproc)")
+                  .getFirst())
+          .contains("text_pattern_ops", "PARALLEL SAFE COST 2");
+    }
   }
 
   private static void assertWorks(InMemoryStorage storage, String value) {

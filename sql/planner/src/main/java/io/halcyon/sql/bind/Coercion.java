@@ -7,6 +7,7 @@ import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.bound.CustomNames;
 import io.halcyon.sql.bound.ReferenceListener;
+import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.context.SessionContext;
@@ -248,7 +249,8 @@ final class Coercion {
         value = own.longValue();
       } else if (builtIn != null) {
         value = builtIn.longValue();
-      } else if (references.takesObjectName(target, text, constant.at())) {
+      } else if (references.takesObjectName(target, text, constant.at())
+          || callsAtInput(target, constant)) {
         return deferred(constant, target);
       } else {
         value =
@@ -268,6 +270,17 @@ final class Coercion {
       }
       throw error.at(constant.at());
     }
+  }
+
+  /// Returns whether a field or bound has a domain that calls a user's function, which only a
+  /// running statement can do. DDL is one, and needs the value for the stored form.
+  private boolean callsAtInput(SqlType type, BoundExpression.Constant literal) {
+    return type.isContainer()
+        && !literal.at().stored()
+        && references.equals(ReferenceListener.NONE)
+        && Lists.any(
+            type.withMembers(),
+            member -> !UserCalls.in(RowExpressions.conditions(member, catalog, session)).isEmpty());
   }
 
   /// Returns an expression that parses a literal when it is evaluated.

@@ -20,6 +20,7 @@ import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -137,13 +138,17 @@ public final class RowExpressions {
     if (domain == null || domain.checks().isEmpty()) {
       return List.of();
     }
-    RowExpressions ofValue = ofValue(type.declaredAs(null), domain.modifier(), catalog, session);
     Parser parser = new Parser(ParserConfig.DEFAULT);
     return catalog
         .references()
         .inOtherText(() ->
             Lists.map(
-                domain.checks(), check -> ofValue.condition(parser.expression(check.condition()))));
+                domain.checks(),
+                check -> {
+                  SqlType value = Objects.requireNonNullElse(check.value(), type.declaredAs(null));
+                  return ofValue(value, domain.modifier(), catalog, session)
+                      .condition(parser.expression(check.condition()));
+                }));
   }
 
   /// Returns a binder for the checks of a domain.
@@ -151,7 +156,8 @@ public final class RowExpressions {
       SqlType type, int modifier, Catalog catalog, SessionContext session) {
     Scope scope = new Scope(null);
     // As in PostgreSQL, VALUE has the collation of the base type, not that of the domain.
-    SqlType base = new Collations(catalog).orDefault(type.collated(null));
+    SqlType base =
+        new Collations(catalog).orDefault(type.domain() == null ? type.collated(null) : type);
     scope.add("", null, List.of(new OutputColumn("value", base, modifier)));
     return new RowExpressions(
         new BindContext(catalog, session, List.of(), true), scope, Clause.VALUES);

@@ -8,7 +8,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Finds calls of user-defined functions. Stateless.
+/// Finds calls of user-defined functions, also in the checks of the domains that values are cast
+/// to. Stateless.
 public final class UserCalls {
   private UserCalls() {}
 
@@ -36,6 +37,9 @@ public final class UserCalls {
         };
     if (called != null && called.isOfUsers()) {
       ids.add(called.id());
+    }
+    if (expression instanceof BoundExpression.DomainValue value) {
+      ids.addAll(in(value.conditions()));
     }
   }
 

@@ -1,17 +1,19 @@
 package io.halcyon.sql.catalog;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.halcyon.sql.lexer.IdName;
 import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A domain.
 ///
-/// @param type OID of the base type
+/// @param type OID of the base type, which may be a domain or an array of one
 /// @param modifier of the base type
 /// @param defaultText the default for columns without their own, as SQL; null for NULL
 /// @param checks constraints on `VALUE`
@@ -80,11 +82,18 @@ public record DomainDescriptor(
   /// @param over the base type
   /// @param schemaName the name of the domain's schema
   public SqlType type(SqlType over, String schemaName) {
-    List<Domain.Check> conditions =
-        checks.stream().map(check -> new Domain.Check(check.name(), check.condition())).toList();
+    Domain base = over.domain();
+    List<Domain.Check> all = new ArrayList<>(base == null ? List.of() : base.checks());
+    if (base != null && base.element() != null) {
+      // This condition is never false, but its cast checks the elements.
+      IdName array = new IdName(IdName.Kind.TYPE, base.oid());
+      all.add(new Domain.Check("", "cardinality(CAST(VALUE AS %s)) >= 0".formatted(array)));
+    }
+    SqlType value = base == null ? null : over;
+    checks.forEach(check -> all.add(new Domain.Check(check.name(), check.condition(), value)));
+    boolean required = notNull || (base != null && base.notNull());
     return over.collated(collation)
-        .declaredAs(
-            new Domain(id, schemaName, name, modifier, notNull, defaultText, conditions, null));
+        .declaredAs(new Domain(id, schemaName, name, modifier, required, defaultText, all, null));
   }
 
   @Override

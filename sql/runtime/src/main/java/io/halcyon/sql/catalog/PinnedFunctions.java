@@ -247,12 +247,22 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
     if (anyMay) {
       return catalog.routines().all().stream();
     }
-    if (old != null && (now instanceof EnumDescriptor || now instanceof DomainDescriptor)) {
+    if (old != null
+        && (now instanceof EnumDescriptor
+            || now instanceof DomainDescriptor
+            || servesDomain(old))) {
       return Stream.concat(Stream.of(old), catalog.routines().unbound().stream());
     }
     return losesName(old, now)
         ? catalog.routines().unbound().stream()
         : change.versions().filter(FunctionDescriptor.class::isInstance);
+  }
+
+  private boolean servesDomain(Descriptor object) {
+    return object instanceof FunctionDescriptor
+        && Lists.any(
+            new Dependents(catalog).transitive(List.of(object)),
+            DomainDescriptor.class::isInstance);
   }
 
   /// Returns whether a type or a collation is dropped, renamed or moved.

@@ -41,6 +41,11 @@ record PinnedTypes(CatalogSnapshot catalog, List<FunctionDescriptor> functions) 
       } else if (observed && type instanceof DomainDescriptor domain) {
         parts.add(
             List.of(type.id(), domain.notNull(), Lists.map(domain.checks(), CheckDescriptor::id)));
+        List<FunctionDescriptor> called =
+            catalog.routines().calledThrough(catalog.references().of(domain));
+        for (FunctionDescriptor each : new PinnedFunctions(catalog).withCallees(called)) {
+          parts.add(List.of(each.id(), each.strict(), each.settings(), each.body()));
+        }
       }
     }
     return parts;

@@ -209,8 +209,8 @@ public final class Routines {
         : betweenOwnRows(table, each -> Lists.any(events, each.events()::contains));
   }
 
-  /// Returns the ids of the functions that the checks and generated columns of a table and of its
-  /// partitions call.
+  /// Returns the ids of the functions that the checks, domains and generated columns of a table and
+  /// of its partitions call.
   public List<Integer> ofRowExpressions(TableDescriptor table) {
     return isEmpty()
         ? List.of()
@@ -218,7 +218,7 @@ public final class Routines {
             table.id(),
             _ ->
                 catalog.partitions().subtree(table).stream()
-                    .flatMap(this::inRowExpressions)
+                    .flatMap(each -> Stream.concat(inRowExpressions(each), inDomains(each)))
                     .map(Descriptor::id)
                     .distinct()
                     .toList());
@@ -245,6 +245,25 @@ public final class Routines {
                     && table.columnById(text.slot().id()).generated()
                         == ColumnDescriptor.Generated.STORED))
         .flatMap(text -> calledIn(table, text.slot(), text.sql()).stream());
+  }
+
+  private Stream<FunctionDescriptor> inDomains(TableDescriptor table) {
+    return table.columns().stream()
+        .flatMap(column -> column.sqlType().withMembers().stream())
+        .filter(type -> type.domain() != null)
+        .flatMap(type -> inChecks(type.declaredOid()));
+  }
+
+  /// Returns the functions that the checks of a domain and of those that it is over call.
+  private Stream<FunctionDescriptor> inChecks(int oid) {
+    if (!(catalog.find(DomainDescriptor.idOf(oid)) instanceof DomainDescriptor domain)) {
+      return Stream.empty();
+    }
+    return Stream.concat(
+        inChecks(domain.type()),
+        StoredTexts.of(domain).stream()
+            .filter(text -> text.kind() == StoredText.Kind.DOMAIN_CHECK)
+            .flatMap(text -> calledIn(domain, text.slot(), text.sql()).stream()));
   }
 
   private List<Integer> betweenOwnRows(TableDescriptor table, Predicate<TriggerDescriptor> fires) {

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// @param schema name of its schema
 /// @param modifier of the base type
 /// @param defaultText the default for columns without their own, as SQL; null for NULL
+/// @param notNull whether it or a domain that it is over has that constraint
+/// @param checks those of the domains that it is over, then its own
 /// @param element the element domain if this is a domain's array type; otherwise null
 public record Domain(
     int oid,
@@ -25,5 +27,11 @@ public record Domain(
   }
 
   /// A `CHECK` constraint on `VALUE`, as SQL.
-  public record Check(String name, String condition) {}
+  ///
+  /// @param value the type of `VALUE` if that is a domain or an array of one; otherwise null
+  public record Check(String name, String condition, @Nullable SqlType value) {
+    public Check(String name, String condition) {
+      this(name, condition, null);
+    }
+  }
 }

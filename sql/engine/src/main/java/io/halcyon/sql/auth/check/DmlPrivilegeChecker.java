@@ -504,7 +504,7 @@ public final class DmlPrivilegeChecker implements Catalog {
 
   private void requireSchemaOf(List<String> function) {
     List<FunctionDescriptor> own = catalog.userFunctions(function);
-    if (checksSchemas && !own.isEmpty()) {
+    if (checksSchemas && !own.isEmpty() && !IdName.is(function.getLast())) {
       privilegeChecker.require(Privilege.USAGE, own.getFirst().schema());
     }
   }
@@ -523,7 +523,7 @@ public final class DmlPrivilegeChecker implements Catalog {
   @Override
   public void chosen(io.halcyon.sql.function.Function function, Position at) {
     FunctionDescriptor resolved = catalog.snapshot().routines().of(function.id()).descriptor();
-    if (checksSchemas) {
+    if (checksSchemas && !at.stored()) {
       privilegeChecker.require(Privilege.USAGE, resolved.schema());
     }
     recordCall(resolved);

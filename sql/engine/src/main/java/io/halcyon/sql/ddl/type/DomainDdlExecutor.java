@@ -1,6 +1,7 @@
 package io.halcyon.sql.ddl.type;
 
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.Expression;
@@ -11,10 +12,12 @@ import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bind.TypeBinder;
 import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -72,15 +75,16 @@ public final class DomainDdlExecutor {
           "\"%s\" is not a valid base type for a domain".formatted(baseType.type().name()));
     }
     ColumnRules.requireStorable(baseType.type(), name, create.type().at());
-    if (baseType.type().domain() != null) {
-      throw SqlError.unsupported("a domain over a domain", create.type().at());
+    Domain base = baseType.type().domain();
+    if (base != null) {
+      editor.storage().requireFinalized("a domain over a domain");
     }
     DomainDescriptor created =
         new DomainDescriptor(
             editor.newId(),
             place.id(),
             name,
-            baseType.type().oid(),
+            baseType.type().declaredOid(),
             baseType.modifier(),
             false,
             null,
@@ -110,6 +114,10 @@ public final class DomainDdlExecutor {
         }
         default -> created = withCheck(created, constraint);
       }
+    }
+    if (base != null && created.defaultText() == null) {
+      // As in PostgreSQL, later changes of the base's default do not apply.
+      created = created.withDefault(base.defaultText());
     }
     editor.transaction().edit().put(created);
     return "CREATE DOMAIN";
@@ -160,10 +168,11 @@ public final class DomainDdlExecutor {
     try {
       BoundExpression bound = binding.apply(editor.view(), condition);
       StoredSql.requireNoSubquery(bound, "check constraint");
+      if (castsTo(domain, bound)) {
+        throw SqlError.unsupported("a check of a domain that casts to that domain");
+      }
       if (!UserCalls.in(List.of(bound)).isEmpty()) {
-        throw SqlError.unsupported("a user-defined function in the check of a domain")
-            .withHint(
-                "Inline the function's expression, or use CHECK constraints on the table columns.");
+        editor.storage().requireFinalized("a user-defined function in the check of a domain");
       }
     } catch (SqlError e) {
       throw e.withoutPosition();
@@ -188,6 +197,18 @@ public final class DomainDdlExecutor {
             true,
             List.of()));
     return domain.withChecks(checks);
+  }
+
+  /// Returns whether an expression needs the checks of a domain. One of them that did could not be
+  /// bound.
+  private boolean castsTo(DomainDescriptor domain, BoundExpression expression) {
+    return BoundTrees.find(
+            expression,
+            BoundExpression.DomainValue.class,
+            cast ->
+                Lists.any(withDerived(domain), each -> each.is(cast.type().declaredOid()))
+                    || Lists.any(cast.conditions(), check -> castsTo(domain, check)))
+        != null;
   }
 
   private static SqlError impossible(String kind) {
@@ -264,16 +285,19 @@ public final class DomainDdlExecutor {
   private void validateExistingValues(DomainDescriptor domain, String state, String message) {
     EvaluationContext context = Executor.contextWithoutTables(editor.session());
     SqlType type = domain.type(editor.snapshot().type(domain.type()), "");
+    List<DomainDescriptor> derived = withDerived(domain);
     for (TableDescriptor table : editor.snapshot().tablesUsing(domain)) {
       for (ColumnDescriptor column : table.columns()) {
-        if (!domain.isUsedBy(column)) {
-          if (TypeUsers.contains(column.sqlType(), domain)) {
-            throw ColumnRules.isStored(domain, table);
+        if (!Lists.any(derived, each -> each.isUsedBy(column))) {
+          for (DomainDescriptor each : derived) {
+            if (TypeUsers.contains(column.sqlType(), each)) {
+              throw ColumnRules.isStored(each, table);
+            }
           }
           continue;
         }
         int ordinal = table.ordinal(column.id());
-        boolean array = DomainDescriptor.isArray(column.domain());
+        boolean array = column.sqlType().isArray() && !type.isArray();
         DomainCheck check =
             check(array ? Objects.requireNonNull(DomainDescriptor.arrayOf(type)) : type);
         try {
@@ -291,6 +315,17 @@ public final class DomainDdlExecutor {
         }
       }
     }
+  }
+
+  /// Returns a domain and the domains over it or its array type, directly or not.
+  private List<DomainDescriptor> withDerived(DomainDescriptor domain) {
+    List<DomainDescriptor> all = new ArrayList<>(List.of(domain));
+    for (Descriptor user : new TypeUsers(editor.snapshot()).direct(domain)) {
+      if (user instanceof DomainDescriptor derived) {
+        all.addAll(withDerived(derived));
+      }
+    }
+    return all;
   }
 
   private DomainCheck check(SqlType type) {

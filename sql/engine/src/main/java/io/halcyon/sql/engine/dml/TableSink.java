@@ -35,6 +35,7 @@ import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -165,6 +166,11 @@ public final class TableSink implements RowSink {
         .map(ordinal -> layout.table().columns().get(ordinal))
         .map(column -> new OutputColumn(column.name(), column.sqlType(), column.modifier()))
         .toList();
+  }
+
+  @Override
+  public Object convert(Function<SessionContext, Object> conversion) {
+    return conversion.apply(context.session());
   }
 
   @Override

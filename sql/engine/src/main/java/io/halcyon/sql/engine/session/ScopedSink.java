@@ -1,11 +1,13 @@
 package io.halcyon.sql.engine.session;
 
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.engine.transaction.StatementFrame;
 import io.halcyon.sql.engine.transaction.StatementStack;
 import io.halcyon.sql.statement.RowSink;
 import io.halcyon.sql.value.Batch;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
@@ -34,6 +36,11 @@ record ScopedSink(
     } finally {
       statementStack.close(statement);
     }
+  }
+
+  @Override
+  public Object convert(Function<SessionContext, Object> conversion) {
+    return inStatement(() -> sink.convert(conversion));
   }
 
   private <T> T inStatement(Supplier<T> work) {

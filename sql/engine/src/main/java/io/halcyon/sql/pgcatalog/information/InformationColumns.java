@@ -161,8 +161,7 @@ final class InformationColumns {
                 .set("domain_name", domain.name())
                 .set("domain_default", text)
                 .set("dtd_identifier", "1");
-        type(type);
-        bounds(type, domain.modifier());
+        declared(catalog.type(domain.id()), domain.modifier());
       }
     }
   }
@@ -187,8 +186,25 @@ final class InformationColumns {
               .set("domain_schema", domain.schema())
               .set("domain_name", domain.name());
     }
-    type(type);
-    bounds(type, modifier);
+    declared(type, modifier);
+  }
+
+  /// Sets the columns that describe a type, or for a domain the type that it is directly over.
+  private void declared(SqlType type, int modifier) {
+    SqlType shown =
+        catalog.find(type.declaredOid()) instanceof DomainDescriptor domain
+            ? catalog.type(domain.type()).collated(type.collation())
+            : type;
+    type(shown);
+    Domain base = shown.declaredOid() == type.declaredOid() ? null : shown.domain();
+    if (base == null) {
+      bounds(shown, modifier);
+    } else if (base.element() == null) {
+      var _ =
+          rows.set("data_type", "USER-DEFINED")
+              .set("udt_schema", base.schema())
+              .set("udt_name", base.name());
+    }
   }
 
   private static boolean excludesNull(SqlType type) {

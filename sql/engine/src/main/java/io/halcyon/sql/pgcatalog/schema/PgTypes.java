@@ -147,7 +147,7 @@ final class PgTypes {
             .set("typtype", "d")
             .set("typispreferred", false)
             .set("typbasetype", domain.type())
-            .set("typtypmod", domain.modifier())
+            .set("typtypmod", type.domain() == null ? domain.modifier() : -1)
             .set("typnotnull", domain.notNull())
             .set("typdefault", text)
             .set("typdefaultbin", text)

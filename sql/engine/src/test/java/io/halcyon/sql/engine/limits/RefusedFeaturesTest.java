@@ -2,9 +2,11 @@ package io.halcyon.sql.engine.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.SessionRunner;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -56,5 +58,25 @@ class RefusedFeaturesTest {
     assertThat(sql.ask(statement).lines().getFirst())
         .startsWith("! 0A000")
         .containsIgnoringCase(name);
+  }
+
+  @Test
+  void newKindsOfDomainsWaitForTheUpgradeToBeFinalized() {
+    storage.level = Finalization.BEFORE;
+    sql.run("create domain d as int; create function f(int) returns boolean return true");
+
+    assertThat(sql.sqlState("create domain e as d")).isEqualTo("55000");
+    assertThat(sql.sqlState("create domain e as d[]")).isEqualTo("55000");
+    assertThat(sql.sqlState("alter domain d add check (f(value))")).isEqualTo("55000");
+  }
+
+  @Test
+  void hintsAndPatternClassesAreAcceptedButNotStoredUntilThen() {
+    storage.level = Finalization.BEFORE;
+    sql.run("create function f() returns int parallel safe cost 1 return 1");
+    sql.run("create index i on t (body text_pattern_ops)");
+
+    assertThat(sql.run("select proparallel from pg_proc where proname = 'f'")).containsExactly("u");
+    assertThat(sql.run("select pg_get_indexdef('i'::regclass)").getFirst()).endsWith("(body)");
   }
 }

@@ -61,7 +61,6 @@ class UserFunctionsTest {
             + " create trigger x instead of insert on v for each row execute function same(); insert into w values (0)",
         "create table u (n int check ((null::t).n is null))",
         "create type c as (a int); create table u of c",
-        "create domain d as int check (twice(value) > 0)",
         "create constraint trigger x after insert on t from t for each row execute function same()"
       })
   void whatIsMissingIsRefusedAndNotIgnored(String statement) {
