@@ -1,6 +1,7 @@
 package io.halcyon.integration.formats;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlOptions;
@@ -11,8 +12,8 @@ final class LevelTwentyThree {
 
   private LevelTwentyThree() {}
 
-  /// Leaves a rebuilt table, a schema change with its role's id, and a shard key without a primary
-  /// key.
+  /// Leaves a rebuilt table, a schema change with its role's id, a shard key without a primary key,
+  /// a function's hints, a pattern class, and a domain over one that calls a function.
   static void write(SqlClient cluster) {
     cluster.update("CREATE DATABASE twenty_three");
     SqlClient sql = cluster.with(DATABASE);
@@ -21,6 +22,9 @@ final class LevelTwentyThree {
     sql.update("REINDEX TABLE t");
     sql.update("CREATE TABLE keyless (n int, m int)");
     sql.update("ALTER TABLE keyless SET (distribute_by = 'm')");
+    sql.update("CREATE FUNCTION filled(text) RETURNS boolean PARALLEL SAFE COST 2 RETURN $1 <> ''");
+    sql.update("CREATE DOMAIN label AS text CHECK (filled(VALUE)); CREATE DOMAIN title AS label");
+    sql.update("CREATE TABLE titles (t title); CREATE INDEX prefix ON titles (t text_pattern_ops)");
   }
 
   /// Leaves the protection of a finished export. The router must have the destination `vault`.
@@ -33,5 +37,13 @@ final class LevelTwentyThree {
     assertThat(sql.query("SELECT n FROM t WHERE m = 3").getFirst().getInt(0)).isEqualTo(2);
     assertThat(sql.query("SELECT label FROM pg_seclabels").getFirst().getString(0))
         .contains("distribute_by=(m)");
+    assertThat(
+            sql.query(
+                    "SELECT pg_get_functiondef('filled'::regproc) || pg_get_indexdef('prefix'::regclass)")
+                .getFirst()
+                .getString(0))
+        .contains("PARALLEL SAFE COST 2", "(t text_pattern_ops)");
+    assertThatThrownBy(() -> sql.update("INSERT INTO titles VALUES ('')"))
+        .hasMessageContaining("label_check");
   }
 }
