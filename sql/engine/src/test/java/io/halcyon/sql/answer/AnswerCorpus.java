@@ -193,10 +193,13 @@ public final class AnswerCorpus {
   }
 
   private static List<String> lines(String family) {
-    String path = "/answers/" + family + ".txt";
+    return resource("/answers/" + family + ".txt").lines().toList();
+  }
+
+  static String resource(String path) {
     try (InputStream in = AnswerCorpus.class.getResourceAsStream(path)) {
       byte[] bytes = Objects.requireNonNull(in, path).readAllBytes();
-      return new String(bytes, StandardCharsets.UTF_8).lines().toList();
+      return new String(bytes, StandardCharsets.UTF_8);
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }

@@ -24,6 +24,7 @@ public final class PostgresSession implements AutoCloseable {
   private final DataInputStream in;
   private final DataOutputStream out;
   private final Map<String, String> typeNames = new HashMap<>();
+  private byte[] toCopy = {};
 
   public PostgresSession(int port) throws IOException {
     this(port, "postgres");
@@ -54,6 +55,11 @@ public final class PostgresSession implements AutoCloseable {
 
   public void setZone(String zone) throws IOException {
     var _ = query("SET TimeZone = '" + zone + "'");
+  }
+
+  /// Sets what each `COPY FROM STDIN` is given.
+  public void setCopyData(String data) {
+    toCopy = data.getBytes(StandardCharsets.UTF_8);
   }
 
   /// What came back, with the types as numbers.
@@ -109,6 +115,7 @@ public final class PostgresSession implements AutoCloseable {
         case 'T' -> describe(buffer, names, types);
         case 'D' -> rows.add(row(buffer));
         case 'E' -> error = error(buffer);
+        case 'G' -> sendCopyData();
         case 'Z' -> {
           return new Reply(names, types, rows, error);
         }
@@ -117,6 +124,15 @@ public final class PostgresSession implements AutoCloseable {
         }
       }
     }
+  }
+
+  private void sendCopyData() throws IOException {
+    out.writeByte('d');
+    out.writeInt(toCopy.length + 4);
+    out.write(toCopy);
+    out.writeByte('c');
+    out.writeInt(4);
+    out.flush();
   }
 
   private static void describe(ByteBuffer buffer, List<String> names, List<int[]> types) {
