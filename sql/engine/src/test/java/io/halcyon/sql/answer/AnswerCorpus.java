@@ -178,7 +178,8 @@ public final class AnswerCorpus {
           "extension-namesakes",
           "column-types",
           "domain-checks",
-          "dumped-attributes");
+          "dumped-attributes",
+          "function-visibility");
 
   private AnswerCorpus() {}
 
