@@ -3,7 +3,7 @@ package io.halcyon.sql.answer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -55,6 +55,10 @@ public record VisibilityCell(
     return position + "/" + function;
   }
 
+  String name(VisibilityVariant variant) {
+    return name() + "/" + variant.label();
+  }
+
   boolean changesSchema() {
     return steps.stream().anyMatch(step -> DDL.matcher(step.sql()).lookingAt());
   }
@@ -83,21 +87,22 @@ public record VisibilityCell(
 
   private static VisibilityCell of(List<String> position, Column column, List<Definition> objects) {
     List<String> lines = position.stream().skip(1).map(column::in).toList();
-    Set<String> words = new LinkedHashSet<>();
-    lines.forEach(line -> words.addAll(Arrays.asList(NOT_A_WORD.split(line))));
-    // An object mentions only those before it.
-    for (Definition object : objects.reversed()) {
-      if (words.contains(object.name())) {
-        words.addAll(object.words());
-      }
-    }
-    List<Definition> needed = objects.stream().filter(each -> words.contains(each.name())).toList();
+    List<Definition> needed = mentioned(lines, objects);
+    // Positions that define nothing share a schema, since DDL costs more than they do.
+    boolean defines = !lines.stream().allMatch(VisibilityCell::isStep);
+    List<Definition> created =
+        defines
+            ? needed
+            : mentioned(Stream.concat(lines.stream(), Stream.of("t s log put")).toList(), objects);
     List<String> schema = new ArrayList<>();
     List<String> rows = new ArrayList<>();
     List<Step> steps = new ArrayList<>();
-    for (String line :
-        Stream.concat(needed.stream().map(Definition::sql), lines.stream()).toList()) {
-      if (line.startsWith("? ") || line.startsWith("> ")) {
+    Stream<String> definitions =
+        created.stream()
+            .filter(each -> needed.contains(each) || each.sql().startsWith("create"))
+            .map(Definition::sql);
+    for (String line : Stream.concat(definitions, lines.stream()).toList()) {
+      if (isStep(line)) {
         steps.add(new Step(line.substring(2), line.startsWith("?")));
       } else {
         (line.startsWith("insert ") ? rows : schema).add(line);
@@ -108,11 +113,26 @@ public record VisibilityCell(
             .filter(each -> each.sql().startsWith("create table"))
             .map(Definition::name)
             .toList();
-    if (words.contains("matrix_user")) {
+    if (lines.contains("> set role matrix_user")) {
       schema.add("create role matrix_user");
       schema.add("grant all on " + String.join(", ", tables) + " to matrix_user");
     }
     return new VisibilityCell(position.getFirst(), column.name(), schema, rows, steps, tables);
+  }
+
+  private static boolean isStep(String line) {
+    return line.startsWith("? ") || line.startsWith("> ");
+  }
+
+  private static List<Definition> mentioned(List<String> lines, List<Definition> objects) {
+    Set<String> words = new HashSet<>();
+    lines.forEach(line -> words.addAll(Arrays.asList(NOT_A_WORD.split(line))));
+    for (Definition object : objects.reversed()) {
+      if (words.contains(object.name())) {
+        words.addAll(object.words());
+      }
+    }
+    return objects.stream().filter(each -> words.contains(each.name())).toList();
   }
 
   private static List<String> lines(String text) {

@@ -21,19 +21,22 @@ public final class VisibilityMatrix {
 
   private static final String CHOSEN = System.getProperty("halcyon.cells", "");
 
+  private static final List<VisibilityCell> ALL = VisibilityCell.all();
+
   private VisibilityMatrix() {}
 
   /// Runs cells, and fails with all that differ.
   ///
-  /// @param oneIn the share of the cells to run
-  public static void check(VisibilityVariant variant, int oneIn, VisibilityDatabase database)
+  /// @param oneIn the share of the cells to run; no multiple of the number of functions
+  /// @return how many cells have run
+  public static int check(VisibilityVariant variant, int oneIn, VisibilityDatabase database)
       throws IOException {
-    Map<String, List<String>> recorded = recorded();
+    Map<String, List<String>> recorded = answers(AnswerCorpus.read(ANSWERS));
     List<VisibilityCell> cells = choose(variant, oneIn);
     List<String> wrong = new ArrayList<>();
     int refused = 0;
     for (VisibilityCell cell : cells) {
-      String name = cell.name() + "/" + variant.label();
+      String name = cell.name(variant);
       List<String> expected =
           recorded.getOrDefault(name, recorded.getOrDefault(cell.name(), List.of()));
       String actual = variant.answer(cell, database);
@@ -48,6 +51,9 @@ public final class VisibilityMatrix {
                     actual));
       }
     }
+    if (cells.isEmpty()) {
+      return 0;
+    }
     String summary =
         "%s: of %d cells, %d differ and %d are refused"
             .formatted(variant.label(), cells.size(), wrong.size() - refused, refused);
@@ -57,18 +63,19 @@ public final class VisibilityMatrix {
     assertThat(wrong)
         .withFailMessage(() -> "see " + file.toAbsolutePath() + "\n" + report)
         .isEmpty();
+    return cells.size();
   }
 
   /// A share runs diagonally through the matrix, from another start for each variant.
   private static List<VisibilityCell> choose(VisibilityVariant variant, int oneIn) {
     Pattern chosen = Pattern.compile(CHOSEN);
-    List<VisibilityCell> all = VisibilityCell.all();
+
     List<VisibilityCell> cells = new ArrayList<>();
-    for (int i = 0; i < all.size(); i++) {
+    for (int i = 0; i < ALL.size(); i++) {
       if (CHOSEN.isEmpty()
           ? (i + (long) variant.name().hashCode()) % oneIn == 0
-          : chosen.matcher(all.get(i).name() + "/" + variant.label()).find()) {
-        cells.add(all.get(i));
+          : chosen.matcher(ALL.get(i).name(variant)).find()) {
+        cells.add(ALL.get(i));
       }
     }
     cells.sort(VisibilityCell.BY_SCHEMA);
@@ -76,9 +83,9 @@ public final class VisibilityMatrix {
   }
 
   /// Returns the accepted answers by the name of a cell, or of a variant that has its own.
-  private static Map<String, List<String>> recorded() {
+  static Map<String, List<String>> answers(List<AnswerCorpus.Entry> positions) {
     Map<String, List<String>> answers = new HashMap<>();
-    for (AnswerCorpus.Entry position : AnswerCorpus.read(ANSWERS)) {
+    for (AnswerCorpus.Entry position : positions) {
       for (String line : position.answer()) {
         List<String> fields = List.of(line.substring(2).split("\t", -1));
         for (String function : fields.getFirst().split(" ", -1)) {

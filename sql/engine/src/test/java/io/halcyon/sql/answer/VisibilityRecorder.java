@@ -4,19 +4,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Records PostgreSQL 15's answers to the visibility matrix. Run it manually with the corpus
-/// directory, `port/database`, and optionally a regular expression for the positions to record
-/// again; new ones always are. It drops that database's schema `public`.
+/// directory, `port/database`, and optionally a regular expression that chooses cells as
+/// `halcyon.cells` does. Other cells keep their answers. It drops that database's schema `public`.
 ///
 /// Each cell runs with its rows in several orders and with different plans, and each answer is
 /// accepted. A variant gets answers of its own only if PostgreSQL gives it another.
@@ -47,10 +45,10 @@ final class VisibilityRecorder {
 
   private final VisibilityDatabase database;
 
-  /// By the name of a cell: the answers by the name of the function, with or without a variant.
-  private final Map<String, Map<String, Set<String>>> recorded = new HashMap<>();
+  private final Map<String, List<String>> recorded;
 
-  private VisibilityRecorder(PostgresSession session) {
+  private VisibilityRecorder(PostgresSession session, Map<String, List<String>> recorded) {
+    this.recorded = recorded;
     // A disabled node's cost would start the compiler.
     database = VisibilityDatabase.of(session, "set jit = off; set synchronous_commit = off");
   }
@@ -59,62 +57,65 @@ final class VisibilityRecorder {
     Path file = Path.of(arguments[0], VisibilityMatrix.ANSWERS + ".txt");
     String[] server = arguments[1].split("/", 2);
     Pattern again = Pattern.compile(arguments.length > 2 ? arguments[2] : "");
-    Map<String, List<String>> kept =
-        AnswerCorpus.parse(Files.readAllLines(file)).stream()
-            .filter(entry -> !again.matcher(entry.sql()).find())
-            .collect(Collectors.toMap(AnswerCorpus.Entry::sql, AnswerCorpus.Entry::answer));
     List<VisibilityCell> cells = VisibilityCell.all();
-    List<String> lines = new ArrayList<>(List.of(HEADER));
     try (PostgresSession session = new PostgresSession(Integer.parseInt(server[0]), server[1])) {
-      VisibilityRecorder recorder = new VisibilityRecorder(session);
+      VisibilityRecorder recorder =
+          new VisibilityRecorder(
+              session, VisibilityMatrix.answers(AnswerCorpus.parse(Files.readAllLines(file))));
       for (VisibilityVariant variant : VisibilityVariant.values()) {
-        if (Boolean.getBoolean("plain") && variant != VisibilityVariant.PLAIN) {
-          continue;
-        }
         cells.stream()
-            .filter(cell -> !kept.containsKey(cell.position()))
+            .filter(cell -> again.matcher(cell.name(variant)).find())
             .sorted(VisibilityCell.BY_SCHEMA)
             .forEachOrdered(cell -> recorder.record(cell, variant));
+        Files.write(file, recorder.lines(cells));
         System.out.println("recorded " + variant.label());
       }
-      for (String position : cells.stream().map(VisibilityCell::position).distinct().toList()) {
-        lines.add("> " + position);
-        lines.addAll(
-            Objects.requireNonNullElseGet(
-                kept.get(position), () -> recorder.lines(cells, position)));
-      }
     }
-    Files.write(file, lines);
   }
 
   private void record(VisibilityCell cell, VisibilityVariant variant) {
-    Map<String, Set<String>> answers =
-        recorded.computeIfAbsent(cell.name(), _ -> new LinkedHashMap<>());
-    Set<String> plain = answers.get(cell.function());
-    if (plain == null) {
-      answers.put(cell.function(), answers(cell, variant, PLANS));
-    } else if (!plain.containsAll(answers(cell, variant, PLANS.subList(0, 1)))) {
-      answers.put(cell.function() + "/" + variant.label(), answers(cell, variant, PLANS));
+    if (variant == VisibilityVariant.PLAIN) {
+      recorded.put(cell.name(), answers(cell, variant, PLANS));
+    } else if (recorded
+        .getOrDefault(cell.name(), List.of())
+        .containsAll(answers(cell, variant, PLANS.subList(0, 1)))) {
+      recorded.remove(cell.name(variant));
+    } else {
+      recorded.put(cell.name(variant), answers(cell, variant, PLANS));
     }
   }
 
-  private Set<String> answers(VisibilityCell cell, VisibilityVariant variant, List<Plan> plans) {
+  private List<String> answers(VisibilityCell cell, VisibilityVariant variant, List<Plan> plans) {
     return plans.stream()
         .map(plan -> VisibilityMatrix.withoutMessage(variant.answer(plan.of(cell), database)))
-        .collect(Collectors.toCollection(TreeSet::new));
+        .distinct()
+        .sorted()
+        .toList();
   }
 
-  /// Functions with the same answers share a line.
-  private List<String> lines(List<VisibilityCell> cells, String position) {
-    Map<Set<String>, List<String>> functions = new LinkedHashMap<>();
-    cells.stream()
-        .filter(cell -> cell.position().equals(position))
-        .flatMap(cell -> Objects.requireNonNull(recorded.get(cell.name())).entrySet().stream())
-        .forEachOrdered(each ->
-            functions.computeIfAbsent(each.getValue(), _ -> new ArrayList<>()).add(each.getKey()));
-    return functions.entrySet().stream()
-        .map(each ->
-            "= " + String.join(" ", each.getValue()) + "\t" + String.join("\t", each.getKey()))
-        .toList();
+  /// A position's functions share a line if they have the same answers.
+  private List<String> lines(List<VisibilityCell> cells) {
+    Map<String, Map<List<String>, List<String>>> positions = new LinkedHashMap<>();
+    for (VisibilityCell cell : cells) {
+      for (String name :
+          Stream.concat(
+                  Stream.of(cell.name()), Stream.of(VisibilityVariant.values()).map(cell::name))
+              .toList()) {
+        List<String> answers = recorded.get(name);
+        if (answers != null) {
+          positions
+              .computeIfAbsent(cell.position(), _ -> new LinkedHashMap<>())
+              .computeIfAbsent(answers, _ -> new ArrayList<>())
+              .add(name.substring(name.indexOf('/') + 1));
+        }
+      }
+    }
+    List<String> lines = new ArrayList<>(List.of(HEADER));
+    positions.forEach((position, functions) -> {
+      lines.add("> " + position);
+      functions.forEach((answers, names) ->
+          lines.add("= " + String.join(" ", names) + "\t" + String.join("\t", answers)));
+    });
+    return lines;
   }
 }

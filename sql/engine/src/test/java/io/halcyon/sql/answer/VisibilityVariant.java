@@ -25,7 +25,14 @@ public enum VisibilityVariant {
   /// Likewise, and after the same statements have run and been rolled back to a savepoint.
   SAVEPOINT,
   /// Each query and DML statement is in an exception block of a PL/pgSQL function.
-  EXCEPTION_BLOCK;
+  EXCEPTION_BLOCK,
+  /// `OWN_ROWS`, with rows so wide that a router with small write buffers spills each.
+  SPILLED,
+  /// `SAVEPOINT`, with such rows.
+  SPILLED_SAVEPOINT;
+
+  /// The least size of a row that is to be spilled.
+  public static final int WIDE_ROW_BYTES = 5000;
 
   private static final Pattern NESTABLE =
       Pattern.compile("(select|values|insert|update|delete|merge|with) (?!.*current of).*");
@@ -45,7 +52,7 @@ public enum VisibilityVariant {
   }
 
   private String run(VisibilityCell cell, Function<String, Answer> session) {
-    if (this == SAVEPOINT) {
+    if (this == SAVEPOINT || this == SPILLED_SAVEPOINT) {
       rehearse(cell, session);
     }
     List<String> parts = new ArrayList<>();
@@ -75,16 +82,21 @@ public enum VisibilityVariant {
         setUp.add(nested(cell.steps().get(i), i));
       }
     }
-    if (this == OWN_ROWS || this == SAVEPOINT) {
+    if (ownsRows()) {
       setUp.add("begin");
-      setUp.addAll(cell.rows());
-    } else {
-      setUp.addAll(cell.rows());
-      if (this == READ_COMMITTED) {
-        setUp.add("begin isolation level read committed");
-      }
+    }
+    // The position's triggers are not for these rows.
+    setUp.add("set session_replication_role = replica");
+    setUp.addAll(cell.rows());
+    setUp.add("reset session_replication_role");
+    if (this == READ_COMMITTED) {
+      setUp.add("begin isolation level read committed");
     }
     return setUp;
+  }
+
+  private boolean ownsRows() {
+    return this == OWN_ROWS || this == SAVEPOINT || this == SPILLED || this == SPILLED_SAVEPOINT;
   }
 
   private List<String> definition(String sql) {
@@ -92,16 +104,18 @@ public enum VisibilityVariant {
       return List.of(sql);
     }
     String table = sql.split(" ", -1)[2];
-    String partition =
-        "create table " + table + "_%d partition of " + table + " for values from %s";
+    String partition = "create table " + table + "_%d partition of " + table + " %s";
     return switch (this) {
       case TEMPORARY -> List.of(sql.replace("create table", "create temporary table"));
       // No position moves a row to another partition, which would fire other triggers.
       case PARTITIONED ->
           List.of(
-              sql + " partition by range (id)",
-              partition.formatted(1, "(minvalue) to (100)"),
-              partition.formatted(2, "(100) to (maxvalue)"));
+              sql + " partition by list (id)",
+              partition.formatted(1, "for values in (2, 12)"),
+              partition.formatted(2, "default"));
+      case SPILLED, SPILLED_SAVEPOINT ->
+          List.of(
+              sql.replaceFirst("\\)$", ", pad text default repeat('x', " + WIDE_ROW_BYTES + "))"));
       case INDEXED -> List.of(sql, "create index on " + table + " (v)");
       case PLAIN, READ_COMMITTED, OWN_ROWS, SAVEPOINT, EXCEPTION_BLOCK -> List.of(sql);
     };
@@ -141,7 +155,7 @@ public enum VisibilityVariant {
       steps.add(
           nests(step) ? new Step("select step_" + steps.size() + "()", step.returnsRows()) : step);
     }
-    if (this == READ_COMMITTED || this == OWN_ROWS || this == SAVEPOINT) {
+    if (this == READ_COMMITTED || ownsRows()) {
       steps.add(new Step("commit", false));
     }
     steps.add(new Step("reset role", false));
