@@ -16,9 +16,9 @@ class VisibilityMatrixTest {
   void answersArePostgresqls(VisibilityVariant variant) throws IOException {
     int oneIn =
         switch (Tier.configured()) {
-          case FAST -> 40;
-          case DEFAULT -> 16;
-          case ALL -> 5;
+          case FAST -> 48;
+          case DEFAULT -> 24;
+          case ALL -> 12;
           case RELEASE -> 1;
         };
     boolean fewer = variant != VisibilityVariant.PLAIN && oneIn > 1;

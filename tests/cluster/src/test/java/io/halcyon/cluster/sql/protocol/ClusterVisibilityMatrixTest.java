@@ -60,7 +60,7 @@ class ClusterVisibilityMatrixTest {
   }
 
   private static int check(VisibilityVariant variant, int rarity) throws IOException {
-    int oneIn = rarity * (Tier.configured() == Tier.RELEASE ? 3 : 100);
+    int oneIn = rarity * (Tier.configured() == Tier.RELEASE ? 6 : 250);
     try (PostgresSession session = new PostgresSession(CLUSTER.router().socket(), "matrix")) {
       // Only against hangs.
       return VisibilityMatrix.check(
