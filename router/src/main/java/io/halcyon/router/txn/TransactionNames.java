@@ -10,6 +10,7 @@ import io.halcyon.txn.record.TxnRef;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes transaction names for users and tools. A name is opaque outside routers, and lets any
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A client that knows a request id can use up the ids of that session's next requests. Full names
 /// are therefore shown only to the owner and to operators. Other clients get a *brief* name, the
-/// coordinator id in hexadecimal, which identifies the transaction while its router has it.
+/// coordinator id in hexadecimal, which identifies the transaction while its router has it. So do
+/// its low 32 bits in decimal, which are `pg_locks.transactionid`.
 public final class TransactionNames {
   private static final byte VERSION = 1;
   private static final int HEADER = 1 + RequestId.BYTES + Long.BYTES + Integer.BYTES;
@@ -37,8 +39,14 @@ public final class TransactionNames {
     return HexFormat.of().toHexDigits(id.coordinator());
   }
 
-  public static boolean isBrief(String name) {
-    return name.length() == 2 * Long.BYTES && name.chars().allMatch(HexFormat::isHexDigit);
+  /// Returns a test for the coordinator id that a brief name stands for; null if it is not one.
+  public static @Nullable LongPredicate parseBrief(String name) {
+    if (name.matches("\\p{XDigit}{16}")) {
+      return coordinator -> coordinator == HexFormat.fromHexDigitsToLong(name);
+    }
+    return name.matches("\\d{1,10}")
+        ? coordinator -> (coordinator & 0xFFFF_FFFFL) == Long.parseLong(name)
+        : null;
   }
 
   /// Describes a transaction to an operator, by a name that `halcyon admin txn abort` takes.

@@ -33,6 +33,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The registry of this router's transactions. It begins them for the calling thread's
@@ -280,9 +281,9 @@ public final class Transactions {
     return open.get(owner);
   }
 
-  public @Nullable TransactionDriver ofCoordinator(long coordinator) {
+  public @Nullable TransactionDriver ofCoordinator(LongPredicate wanted) {
     return open.keySet().stream()
-        .filter(owner -> owner.coordinator() == coordinator)
+        .filter(owner -> wanted.test(owner.coordinator()))
         .findAny()
         .map(open::get)
         .orElse(null);

@@ -32,12 +32,12 @@ import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Value;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -157,8 +157,9 @@ public final class TransactionAdmin {
   }
 
   private @Nullable TransactionDriver find(String name) {
-    if (TransactionNames.isBrief(name)) {
-      return transactions.ofCoordinator(HexFormat.fromHexDigitsToLong(name));
+    LongPredicate brief = TransactionNames.parseBrief(name);
+    if (brief != null) {
+      return transactions.ofCoordinator(brief);
     }
     Owner owner = TransactionNames.owner(name);
     return owner == null ? null : transactions.find(owner);
@@ -298,7 +299,7 @@ public final class TransactionAdmin {
     TransactionNames.Named named = TransactionNames.parse(name);
     if (named == null) {
       reply.onFailure(
-          TransactionNames.isBrief(name)
+          TransactionNames.parseBrief(name) != null
               ? unknown()
               : new Failure.Invalid("not the name of a transaction"));
     }

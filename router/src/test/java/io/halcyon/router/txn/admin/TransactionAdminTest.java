@@ -22,6 +22,7 @@ import io.halcyon.router.fake.VirtualSession;
 import io.halcyon.router.txn.TransactionNames;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -147,6 +148,21 @@ class TransactionAdminTest {
     assertThat(failure(session.say(get(a)))).isInstanceOf(Failure.TxnEnded.class);
     Answer<GetTransactionResponse> gone = ask(reply -> router.transactionAdmin.get(name, 0, reply));
     assertThat(gone.failure()).isInstanceOf(Failure.TxnEnded.class);
+  }
+
+  @Test
+  void theTransactionIdOfPgLocksNamesATransaction() {
+    VirtualSession holder = router.session();
+    VirtualSession other = router.session();
+    long coordinator =
+        Objects.requireNonNull(TransactionNames.owner(name(holder.begin()))).coordinator();
+    other.begin();
+
+    TxnEnd end = abort(router, Integer.toUnsignedString((int) coordinator)).getEnd();
+
+    assertThat(end.getAbortedBy()).isEqualTo(TxnEnd.Cause.OPERATOR);
+    assertThat(failure(holder.say(get(a)))).isInstanceOf(Failure.TxnEnded.class);
+    assertThat(other.say(commit()).hasCommitted()).isTrue();
   }
 
   @Test
