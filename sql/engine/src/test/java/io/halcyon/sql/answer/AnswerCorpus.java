@@ -179,7 +179,8 @@ public final class AnswerCorpus {
           "column-types",
           "domain-checks",
           "dumped-attributes",
-          "function-visibility");
+          "function-visibility",
+          "browsing");
 
   private AnswerCorpus() {}
 

@@ -177,16 +177,19 @@ final class ExpressionBinder {
 
   BoundExpression bind(Expression expression) {
     context.expansion.countAllocated(1, expression.at());
-    return switch (expression) {
-      case Expression.Constant constant -> constant(constant);
-      case Expression.Operation operation -> operation(operation);
-      case Expression.Predicate predicate -> predicates.bind(predicate);
-      case Expression.Term term -> {
-        BoundExpression bound = term(term);
-        context.references.node(bound, term.at());
-        yield context.coercion.collations.orDefault(bound);
-      }
-    };
+    BoundExpression result =
+        switch (expression) {
+          case Expression.Constant constant -> constant(constant);
+          case Expression.Operation operation -> operation(operation);
+          case Expression.Predicate predicate -> predicates.bind(predicate);
+          case Expression.Term term -> {
+            BoundExpression bound = term(term);
+            context.references.node(bound, term.at());
+            yield context.coercion.collations.orDefault(bound);
+          }
+        };
+    context.systemColumns.requireUseAsVersion(result);
+    return result;
   }
 
   /// Binds a single-column subquery as an array of its values.

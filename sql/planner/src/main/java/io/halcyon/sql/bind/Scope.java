@@ -399,6 +399,7 @@ public final class Scope {
     RelationDescriptor stored = table.stored();
     return columns.read(
         parts.getLast(),
+        table.table(),
         Objects.requireNonNull(tableOid(parts, 0, at)),
         stored == null ? null : new SystemColumns.StoredRow(stored, table.first(), table.name()),
         at);

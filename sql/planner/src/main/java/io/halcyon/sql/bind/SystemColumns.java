@@ -1,30 +1,48 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.RowIdentifiers;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Function;
+import io.halcyon.sql.type.CatalogResource;
 import io.halcyon.sql.type.Types;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Binds `ctid`, `xmin` and `xmax`, which are read from a row's stored value. Scans normally have
 /// no column for that value, and their widths are fixed before expressions are bound. The rare
 /// statement that references one is therefore bound a second time, with the stored values. One
 /// instance per binding.
+///
+/// The rows of system catalogs are computed. Their `xmin` is the version of the whole catalog.
 final class SystemColumns {
   private static final Set<String> REFUSED = Set.of("cmin", "cmax");
   private static final String CTID = "ctid";
   private static final Map<String, Function> VERSIONS =
       Map.of("xmin", reader("xmin"), "xmax", reader("xmax"));
 
+  private static final Function CATALOG_VERSION =
+      Function.internal(
+          "xmin", "catalog_xmin", true, Function.Volatility.STABLE, List.of(Types.OID));
+
+  /// The system tables whose rows change only with the catalog's version.
+  private static final Set<Long> CATALOGS =
+      CatalogResource.rows("relations").stream()
+          .filter(row -> row[3].equals("r") && !row[2].matches("pg_statistic|pg_subscription_rel"))
+          .map(row -> Long.valueOf(row[0]))
+          .collect(Collectors.toUnmodifiableSet());
+
   private final boolean available;
   private boolean missed;
+  private boolean used;
 
   /// @param available whether scans have the stored values
   SystemColumns(boolean available) {
@@ -98,10 +116,14 @@ final class SystemColumns {
   ///
   /// @param row null if the stored value is not available
   BoundExpression read(
-      String name, BoundExpression tableOid, @Nullable StoredRow row, Position at) {
+      String name, long table, BoundExpression tableOid, @Nullable StoredRow row, Position at) {
     if (REFUSED.contains(name)) {
       throw SqlError.unsupported("system column \"%s\"".formatted(name), at)
           .withHint("Identify a row by its primary key, and its version by xmin.");
+    }
+    used = true;
+    if (name.equals("xmin") && CATALOGS.contains(table)) {
+      return new BoundExpression.Call(at, CATALOG_VERSION, Types.XID, -1, List.of(tableOid), false);
     }
     if (row == null) {
       missed = true;
@@ -112,5 +134,49 @@ final class SystemColumns {
         ? RowIdentifiers.of(tableOid, row.value(at), row.keyColumns(at))
         : new BoundExpression.Call(
             at, reader, Types.XID, -1, List.of(tableOid, row.value(at)), false);
+  }
+
+  /// Refuses an operation that takes `xmin` for a transaction ID, because its result would be
+  /// arbitrary. Stored SQL of earlier releases must still bind.
+  void requireUseAsVersion(BoundExpression bound) {
+    if (!used || bound.at().stored()) {
+      return;
+    }
+    List<BoundExpression> operands = BoundTrees.children(bound);
+    List<Function> functions = BoundTrees.functions(bound);
+    if (bound instanceof BoundExpression.And || bound instanceof BoundExpression.Or) {
+      // `IN` becomes several comparisons.
+      operands.forEach(this::requireUseAsVersion);
+    } else if (Lists.any(functions, each -> each.implementation().equals("xid_age"))
+        && calls(bound, "row_xmin")) {
+      throw notAnId("the age of a row's xmin", bound);
+    } else if (!functions.isEmpty()
+        && bound.type().equals(Types.BOOL)
+        && Lists.any(operands, each -> isVersion(each) && !isId(each))
+        && Lists.any(operands, each -> isId(each) && !isVersion(each))) {
+      throw notAnId("comparing xmin with a transaction ID", bound);
+    }
+  }
+
+  private static boolean isVersion(BoundExpression value) {
+    return calls(value, "row_xmin") || calls(value, CATALOG_VERSION.implementation());
+  }
+
+  private static boolean isId(BoundExpression value) {
+    return calls(value, "pg_current_xact_id") || calls(value, "pg_current_xact_id_if_assigned");
+  }
+
+  private static boolean calls(BoundExpression value, String implementation) {
+    return BoundTrees.find(
+            value,
+            BoundExpression.Call.class,
+            call -> call.function().implementation().equals(implementation))
+        != null;
+  }
+
+  private static SqlError notAnId(String what, BoundExpression bound) {
+    return SqlError.unsupported(what, bound.at())
+        .withDetail("xmin is a version of the row, not the ID of the transaction that wrote it.")
+        .withHint("Store pg_current_xact_id() in a column.");
   }
 }

@@ -22,6 +22,9 @@ public interface StorageInspection {
   /// @param which the database's name or OID
   @Nullable Long databaseBytes(Object which);
 
+  /// Like {@link #databaseBytes}, for a tablespace's tables in all databases.
+  @Nullable Long tablespaceBytes(Object which);
+
   /// Returns the statistics from a table's last analysis, without checking privileges; null if
   /// there are none.
   @Nullable TableStatistics statistics(long table);
@@ -43,6 +46,11 @@ public interface StorageInspection {
         @Override
         public @Nullable Long bytesOf(long relation, Measured what) {
           return null;
+        }
+
+        @Override
+        public @Nullable Long tablespaceBytes(Object which) {
+          throw SqlError.unsupported("the size of a tablespace outside of a session");
         }
 
         @Override

@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /// What functions and system columns ask of the statement's transaction.
 public interface TransactionAccess {
+  /// The lowest `xid` that has no special meaning in PostgreSQL.
+  long FIRST_XID = 3;
+
   /// Returns the id of the current transaction.
   ///
   /// @param always whether a transaction that has neither an id nor writes gets one, instead of
@@ -18,6 +21,9 @@ public interface TransactionAccess {
 
   /// Returns `xmin` or `xmax` of a row, given its stored value.
   long rowVersion(long table, Bytes stored, boolean xmax);
+
+  /// Returns `xmin` of the rows of system catalogs. It increases with every change of the catalog.
+  long catalogVersion();
 
   /// Returns whether the current transaction has written the rows that have this `xmin`.
   boolean isOwnRowVersion(long xmin);
@@ -50,6 +56,11 @@ public interface TransactionAccess {
 
         @Override
         public long rowVersion(long table, Bytes stored, boolean xmax) {
+          throw SqlError.unsupported("a system column outside of a session");
+        }
+
+        @Override
+        public long catalogVersion() {
           throw SqlError.unsupported("a system column outside of a session");
         }
 

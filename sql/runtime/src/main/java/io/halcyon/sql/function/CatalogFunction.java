@@ -34,6 +34,7 @@ public enum CatalogFunction {
   WRAPPER_PRIVILEGE("has_foreign_data_wrapper_privilege"),
   SETTINGS("pg_show_all_settings"),
   STATEMENTS("pg_stat_statements"),
+  EXTENSION_VERSIONS("pg_available_extension_versions"),
   CURSORS("pg_cursor"),
   PREPARED_STATEMENTS("pg_prepared_statement"),
   ZONE_NAMES("pg_timezone_names"),

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The input, output and conversion functions that catalogs refer to. Drivers choose codecs by
-/// their names; SQL cannot call them. Immutable.
+/// The input, output, conversion and handler functions that catalogs refer to. Drivers choose
+/// codecs by their names; SQL cannot call them. Immutable.
 public final class SupportFunctions {
   private static final Map<Integer, Function> BY_ID = new TreeMap<>();
 
@@ -30,7 +30,9 @@ public final class SupportFunctions {
               false,
               Functions.volatility(row[4].charAt(0)),
               type(row[2]),
-              Stream.of(row[3].split(" ")).map(SupportFunctions::type).toList(),
+              row[3].isEmpty()
+                  ? List.of()
+                  : Stream.of(row[3].split(" ")).map(SupportFunctions::type).toList(),
               List.of(),
               List.of(),
               List.of(),

@@ -19,8 +19,10 @@ import io.halcyon.sql.lexer.Keyword;
 import io.halcyon.sql.lexer.Keywords;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.text.CheckedNames;
+import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.text.scalar.AclText;
 import io.halcyon.sql.text.scalar.Encoding;
+import io.halcyon.sql.text.scalar.StringText;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
@@ -112,6 +114,15 @@ final class CatalogFunctions {
     table.rows("pg_available_extensions", (_, _) -> extensions());
     table.rows("_pg_expandarray(anyarray)", (a, _) -> numbered((SqlArray) of(a[0])));
 
+    table.two("nameconcatoid", CatalogFunctions::withOid);
+    // Queries of the catalogs convert through these instead of casting.
+    table.one("textin", (String text) -> text);
+    table.one("textout", (String text) -> text);
+    for (String vector : List.of("int2vector", "oidvector")) {
+      SqlType type = Objects.requireNonNull(Types.find(vector));
+      table.any(vector + "out", (a, session) -> TextFormats.write(type, of(a[0]), session));
+    }
+
     table.oneIn("pg_get_userbyid", CatalogFunctions::roleName);
     table.twoIn("acldefault_sql", CatalogFunctions::defaultPrivileges);
     table.rows("pg_options_to_table", (a, _) -> options((SqlArray) of(a[0])));
@@ -155,6 +166,12 @@ final class CatalogFunctions {
         .toList();
   }
 
+  /// Shortens the name, rather than the OID, to fit the type `name`.
+  private static String withOid(String name, Long oid) {
+    String suffix = "_" + oid;
+    return StringText.name(suffix + name).substring(suffix.length()) + suffix;
+  }
+
   private static String roleName(Long oid, SessionContext session) {
     String name = session.services().displayNames().roleName(oid, session);
     return name == null ? "unknown (OID=" + oid + ")" : name;
@@ -192,6 +209,9 @@ final class CatalogFunctions {
     table.twoIn("pg_relation_size", CatalogFunctions::forkBytes);
     for (String name : List.of("pg_database_size_name", "pg_database_size_oid")) {
       table.any(name, (a, session) -> session.services().inspection().databaseBytes(of(a[0])));
+    }
+    for (String name : List.of("pg_tablespace_size_name", "pg_tablespace_size_oid")) {
+      table.any(name, (a, session) -> session.services().inspection().tablespaceBytes(of(a[0])));
     }
   }
 

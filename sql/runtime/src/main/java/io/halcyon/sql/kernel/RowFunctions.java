@@ -26,6 +26,7 @@ final class RowFunctions {
         "row_xmax",
         (Long oid, Bytes row, SessionContext session) ->
             session.services().transaction().rowVersion(oid, row, true));
+    table.any("catalog_xmin", (_, session) -> session.services().transaction().catalogVersion());
     table.typed(
         "record_field",
         types ->

@@ -7,6 +7,7 @@ import io.halcyon.sql.context.SessionRandom;
 import io.halcyon.sql.context.SessionRoles;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.SnapshotName;
+import io.halcyon.sql.context.TransactionAccess;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
@@ -58,6 +59,7 @@ final class SessionFunctions {
         "pg_current_xact_id_if_assigned",
         (_, session) -> session.services().transaction().id(false));
     table.one("xid8toxid", (Long id) -> id & 0xFFFF_FFFFL);
+    table.oneIn("xid_age", SessionFunctions::age);
     table.oneIn("setseed", SessionFunctions::seed);
     table.any("pg_backend_pid", (_, session) -> session.services().identity().processId());
     table.any(
@@ -131,6 +133,13 @@ final class SessionFunctions {
                 session.services().settings().find("client_encoding"), "UTF8"));
     table.any("getdatabaseencoding", (_, _) -> "UTF8");
     table.any("pg_is_in_recovery", (_, _) -> false);
+    table.any(
+        "pg_is_wal_replay_paused",
+        (_, _) -> {
+          throw new SqlError(
+                  SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "recovery is not in progress")
+              .withHint("Recovery control functions can only be executed during recovery.");
+        });
     // There are no objects of these kinds.
     for (String definition :
         List.of(
@@ -196,6 +205,18 @@ final class SessionFunctions {
           SqlState.UNDEFINED_OBJECT, "unrecognized configuration parameter \"" + name + "\"");
     }
     return value == null ? null : session.services().settings().formatForShow(name, value);
+  }
+
+  /// Tools reread the catalog rows that are younger than their last visit. When a row changed is
+  /// not recorded, so each counts as new.
+  private static int age(Long xid, SessionContext session) {
+    TransactionAccess transaction = session.services().transaction();
+    if (xid < TransactionAccess.FIRST_XID) {
+      return Integer.MAX_VALUE;
+    }
+    return xid == transaction.catalogVersion()
+        ? 0
+        : (int) (Objects.requireNonNull(transaction.id(true)) - xid);
   }
 
   private static String seed(Double seed, SessionContext session) {

@@ -5,10 +5,16 @@ import static java.util.Objects.requireNonNull;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.StatisticsReports;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.monitor.StatementKey;
+import io.halcyon.sql.monitor.StatisticsReport;
 import io.halcyon.sql.monitor.StatisticsSource;
 import io.halcyon.sql.text.scalar.Calendar;
+import io.halcyon.sql.type.PhysicalType;
+import io.halcyon.sql.value.Vector;
+import io.halcyon.sql.value.VectorBuilder;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -37,6 +43,7 @@ final class StatisticsFunctions {
           session.services().inspection().resetSubscriptionStatistics((Long) a[0]);
           return VOID;
         });
+    table.vectors("pg_stat_get_numscans", StatisticsFunctions::scans);
     // Counts are neither buffered by sessions nor cached by transactions.
     table.any("pg_stat_force_next_flush", (_, _) -> VOID);
     table.any("pg_stat_clear_snapshot", (_, _) -> VOID);
@@ -51,6 +58,21 @@ final class StatisticsFunctions {
             "pg_last_xact_replay_timestamp", "pg_last_wal_receive_lsn", "pg_last_wal_replay_lsn")) {
       table.any(name, (_, _) -> null);
     }
+  }
+
+  /// Asks the cluster once for all rows of a batch.
+  private static Vector scans(Vector[] arguments, int rows, SessionContext session) {
+    int database = database(session);
+    StatisticsReport report =
+        StatisticsReports.fetch(StatisticsSource.Scope.OBJECTS, database, session);
+    VectorBuilder counts = new VectorBuilder(PhysicalType.LONG, rows);
+    for (int i = 0; i < rows; i++) {
+      counts.add(
+          arguments[0].get(i) instanceof Long oid
+              ? report.of(database, oid.intValue()).get(Counter.SCANS)
+              : null);
+    }
+    return counts.build();
   }
 
   private static String resetStatements(

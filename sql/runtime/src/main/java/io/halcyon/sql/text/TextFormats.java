@@ -95,7 +95,7 @@ public final class TextFormats {
       case "float8" -> FloatText.readDouble(text);
       case "numeric" -> NumericText.read(text);
       case "vector" -> DenseVectorText.read(text);
-      case "text", "varchar", "bpchar", "unknown", "citext", "refcursor" -> text;
+      case "text", "varchar", "bpchar", "unknown", "citext", "refcursor", "cstring" -> text;
       case "tsvector" -> SearchText.readVector(text);
       case "tsquery" -> QueryReader.read(text, null);
       case "name" -> StringText.name(text);

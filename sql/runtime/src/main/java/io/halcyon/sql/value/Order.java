@@ -56,7 +56,7 @@ public final class Order {
       return (left, right) -> ((Ranges) left).compareTo((Ranges) right);
     }
     return switch (type.isComposite() ? "record" : type.name()) {
-      case "text", "varchar", "name", "char", "ltree" ->
+      case "text", "varchar", "name", "char", "ltree", "pg_node_tree", "aclitem" ->
           (left, right) -> strings((String) left, (String) right);
       case "bpchar" -> (left, right) -> paddedStrings((String) left, (String) right);
       case "citext" ->

@@ -17,11 +17,11 @@ class AdministrativeFunctionsTest {
       pg_advisory_xact_lock pg_advisory_xact_lock_shared pg_blocking_pids
       pg_collation_actual_version pg_current_wal_flush_lsn pg_current_wal_insert_lsn
       pg_current_wal_lsn pg_database_collation_actual_version pg_database_size pg_export_snapshot
-      pg_indexes_size pg_is_in_recovery pg_jit_available pg_last_wal_receive_lsn
+      pg_indexes_size pg_is_in_recovery pg_is_wal_replay_paused pg_jit_available pg_last_wal_receive_lsn
       pg_last_wal_replay_lsn pg_last_xact_replay_timestamp pg_logical_emit_message
       pg_notification_queue_usage pg_notify pg_partition_ancestors pg_partition_tree
       pg_relation_size pg_sequence_last_value pg_sleep pg_sleep_for pg_sleep_until
-      pg_stat_clear_snapshot pg_stat_force_next_flush pg_stat_statements pg_table_size
+      pg_stat_clear_snapshot pg_stat_force_next_flush pg_stat_statements pg_table_size pg_tablespace_size
       pg_total_relation_size pg_try_advisory_lock pg_try_advisory_lock_shared
       pg_try_advisory_xact_lock pg_try_advisory_xact_lock_shared pgp_sym_encrypt
       pgp_sym_encrypt_bytea random set_config set_limit setseed setval timeofday uuid_generate_v1

@@ -59,7 +59,7 @@ class FunctionsDocumentTest {
               + "|time(stamp)?(tz)?|regclass|vector|array_to_vector|vector_(cmp|to_.*|l2_.*)"
               + "|int[48](inc|dec)|.*(larger|smaller|_statefunc)|numeric_.*|d(exp|log10?|round|trunc)"
               + "|money|macaddr8?|xml|(cash|macaddr8?)_cmp|bttidcmp"
-              + "|textlen|in_range|(not)?like|like_escape|similar(_to)?_escape|_pg_.*");
+              + "|text(len|in|out)|(int2|oid)vectorout|nameconcatoid|in_range|(not)?like|like_escape|similar(_to)?_escape|_pg_.*");
 
   /// Functions behind operators that users also call by name.
   private static final Pattern ALSO_CALLED_BY_NAME =

@@ -8,7 +8,10 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.PredefinedRole;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableStatistics;
+import io.halcyon.sql.catalog.TablespaceDescriptor;
+import io.halcyon.sql.catalog.Tablespaces;
 import io.halcyon.sql.catalog.store.AdvisoryLockListing;
 import io.halcyon.sql.catalog.store.AdvisoryLockStore;
 import io.halcyon.sql.catalog.store.ColocationListing;
@@ -78,7 +81,41 @@ record DistributedInspection(
     if (!monitors) {
       user.require(Privilege.CONNECT, found.id());
     }
-    return new RelationSizes(storage, catalog.in(found.id())).ofAll();
+    return new RelationSizes(storage, catalog).ofAll(catalog.in(found.id()).all());
+  }
+
+  /// Unlike PostgreSQL, also needs `CONNECT` on every database that it counts.
+  @Override
+  public @Nullable Long tablespaceBytes(Object which) {
+    CatalogSnapshot catalog = recentCatalog();
+    Tablespaces tablespaces = catalog.whole().tablespaces();
+    PrivilegeChecker user = statement.privileges();
+    boolean monitors = user.hasPrivilegesOf(PredefinedRole.READ_ALL_STATS);
+    int group;
+    if (!(which instanceof Long oid)) {
+      group = tablespaces.groupNamed(which.toString());
+    } else if (catalog.find(oid.intValue()) instanceof TablespaceDescriptor found) {
+      group = found.group();
+    } else if (oid == TablespaceDescriptor.DEFAULT_ID) {
+      group = 0;
+    } else if (monitors) {
+      return null;
+    } else {
+      throw new SqlError(
+          SqlState.UNDEFINED_OBJECT, "tablespace with OID %d does not exist".formatted(oid));
+    }
+    List<TableDescriptor> tables = tablespaces.tablesIn(group);
+    if (!monitors) {
+      TablespaceDescriptor own = tablespaces.ofGroup(group);
+      if (own != null && group != tablespaces.groupOf(catalog.database())) {
+        user.require(Privilege.CREATE, own.id());
+      }
+      tables.stream()
+          .map(catalog::databaseOf)
+          .distinct()
+          .forEach(database -> user.require(Privilege.CONNECT, database));
+    }
+    return new RelationSizes(storage, catalog).ofAll(tables);
   }
 
   @Override

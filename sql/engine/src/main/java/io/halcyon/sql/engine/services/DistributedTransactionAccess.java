@@ -59,6 +59,13 @@ record DistributedTransactionAccess(
   }
 
   @Override
+  public long catalogVersion() {
+    EngineTransaction transaction = statement.transaction();
+    int own = transaction != null && transaction.edit().hasChanges() ? 1 : 0;
+    return FIRST_XID + (statement.view().snapshot().version() + own) % Integer.MAX_VALUE;
+  }
+
+  @Override
   public boolean isOwnRowVersion(long xmin) {
     return Objects.requireNonNull(statement.transaction()).rowVersion() == xmin;
   }

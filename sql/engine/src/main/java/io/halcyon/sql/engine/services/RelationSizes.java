@@ -11,6 +11,7 @@ import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import io.halcyon.sql.storage.Storage;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,10 +41,11 @@ record RelationSizes(Storage storage, CatalogSnapshot catalog) {
             .filter(index -> index.id() == oid && !index.primary() && what != Measured.INDEXES));
   }
 
-  /// Returns the estimated size in bytes of all tables and their indexes.
-  long ofAll() {
+  /// Returns the estimated size in bytes of the stored tables among some objects, with their
+  /// indexes.
+  long ofAll(Collection<? extends Descriptor> objects) {
     List<byte[]> prefixes = new ArrayList<>();
-    for (Descriptor object : catalog.all()) {
+    for (Descriptor object : objects) {
       if (object instanceof TableDescriptor table && !table.temporary()) {
         table.indexes().stream().flatMap(index -> prefixes(table, index)).forEach(prefixes::add);
       }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.pgcatalog.function;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.FunctionDescriptor;
@@ -14,6 +15,7 @@ import io.halcyon.sql.pgcatalog.ObjectAddress;
 import io.halcyon.sql.pgcatalog.ObjectClass;
 import io.halcyon.sql.pgcatalog.ObjectDirectory;
 import io.halcyon.sql.pgcatalog.SystemOids;
+import io.halcyon.sql.pgcatalog.SystemRow;
 import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import io.halcyon.sql.pgcatalog.deparse.DefaultValueDeparser;
@@ -105,6 +107,7 @@ public record CatalogFunctionEvaluator(CatalogView reader, SessionContext sessio
       case SETTINGS -> rows("pg_settings");
       case STATEMENTS ->
           PgStatStatements.view((Boolean) arguments.getFirst()).rows(catalog(), session);
+      case EXTENSION_VERSIONS -> extensionVersions();
       case CURSORS -> rows("pg_cursors");
       case PREPARED_STATEMENTS -> rows("pg_prepared_statements");
       case ZONE_NAMES -> rows("pg_timezone_names");
@@ -118,6 +121,23 @@ public record CatalogFunctionEvaluator(CatalogView reader, SessionContext sessio
 
   private List<@Nullable Object[]> rows(String table) {
     return SystemTables.named(table).rows(catalog(), session);
+  }
+
+  /// The function lacks the view's column `installed`.
+  private List<@Nullable Object[]> extensionVersions() {
+    List<String> columns =
+        List.of(
+            "name",
+            "version",
+            "superuser",
+            "trusted",
+            "relocatable",
+            "schema",
+            "requires",
+            "comment");
+    return Lists.map(
+        SystemRow.of("pg_available_extension_versions", catalog(), session),
+        row -> columns.stream().map(row::get).toArray());
   }
 
   private static ObjectAddress address(List<Object> arguments) {

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Produces `pg_stat_activity`, which lists the sessions of all routers. It has PostgreSQL's
-/// columns, with addresses and transaction ids as text, and then `router` and `query_tags`.
-/// Stateless.
+/// columns, with addresses as text, and then `router` and `query_tags`. Also produces
+/// `pg_stat_gssapi`. Stateless.
 final class ActivityRows {
   private ActivityRows() {}
 
@@ -29,9 +29,21 @@ final class ActivityRows {
             "datid oid,datname name,pid int4,leader_pid int4,usesysid oid,usename name,application_name text,"
                 + "client_addr text,client_hostname text,client_port int4,backend_start timestamptz,"
                 + "xact_start timestamptz,query_start timestamptz,state_change timestamptz,wait_event_type text,"
-                + "wait_event text,state text,backend_xid text,backend_xmin text,query_id int8,query text,"
+                + "wait_event text,state text,backend_xid xid,backend_xmin xid,query_id int8,query text,"
                 + "backend_type text,router text,query_tags jsonb",
-            ActivityRows::fill));
+            ActivityRows::fill),
+        SystemTable.of("pg_catalog.pg_stat_gssapi", ActivityRows::gssapi));
+  }
+
+  /// No session uses GSSAPI.
+  private static void gssapi(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    SessionPrivileges privileges = new SessionPrivileges(catalog, session);
+    for (Sessions.Report report : session.services().activity().sessions().list().sessions()) {
+      if (privileges.maySee(report.peer().user())) {
+        var _ =
+            rows.next().set("pid", report.processId()).all(false, "gss_authenticated", "encrypted");
+      }
+    }
   }
 
   private static void fill(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {

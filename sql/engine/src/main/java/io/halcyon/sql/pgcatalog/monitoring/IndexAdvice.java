@@ -10,6 +10,7 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.InvalidIndexes;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.StatisticsReports;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.monitor.Counters;

@@ -20,6 +20,7 @@ import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.value.Bytes;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -131,10 +132,15 @@ final class PgLocks {
               .set("relation", key == null ? null : key.table().id())
               .set("page", number / TUPLES_PER_PAGE)
               .set("tuple", number % TUPLES_PER_PAGE + 1)
-              .set("transactionid", contended ? first.transaction() : null)
+              .set("transactionid", contended ? xid(first.transaction()) : null)
               .set("virtualtransaction", lock.transaction())
               .set("locked_object", name);
     }
+  }
+
+  /// Returns the low 32 bits of a transaction's brief name, by which it can be aborted too.
+  private static Long xid(String transaction) {
+    return HexFormat.fromHexDigitsToLong(transaction) & 0xFFFF_FFFFL;
   }
 
   private void addAdvisory(

@@ -3,6 +3,7 @@ package io.halcyon.sql.pgcatalog.monitoring;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.StatisticsReports;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.monitor.Counters;
 import io.halcyon.sql.monitor.StatisticsReport;

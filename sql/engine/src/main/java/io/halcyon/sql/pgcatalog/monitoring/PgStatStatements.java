@@ -4,6 +4,7 @@ import io.halcyon.sql.auth.privilege.SessionPrivileges;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.StatisticsReports;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.monitor.Counters;
 import io.halcyon.sql.monitor.StatementKey;

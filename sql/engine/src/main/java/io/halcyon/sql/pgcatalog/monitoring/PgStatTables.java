@@ -9,6 +9,7 @@ import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.StatisticsReports;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.monitor.Counters;
 import io.halcyon.sql.monitor.StatisticsReport;

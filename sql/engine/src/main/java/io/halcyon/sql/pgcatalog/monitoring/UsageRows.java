@@ -9,6 +9,7 @@ import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.store.StoredBytes;
 import io.halcyon.sql.catalog.store.StoredBytesListing;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.StatisticsReports;
 import io.halcyon.sql.monitor.StatisticsReport;
 import io.halcyon.sql.monitor.StatisticsSource;
 import io.halcyon.sql.monitor.Usage;

@@ -34,6 +34,8 @@ final class DatabaseRows {
               .set("datistemplate", database.template())
               .set("datallowconn", database.allowsConnections())
               .set("datconnlimit", -1)
+              // Its age is 0, since no row ever has to be frozen.
+              .set("datfrozenxid", session.services().transaction().catalogVersion())
               .set("dattablespace", PgTablespaces.oid(database))
               .set("datcollate", "C")
               .set("datctype", "C.UTF-8")

@@ -155,6 +155,7 @@ final class PgFunctions {
   }
 
   private static void languages(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    int handler = SupportFunctions.orCallable("plpgsql_call_handler").getFirst().id();
     new TreeMap<>(Map.of(INTERNAL, "internal", SQL, "sql", PLPGSQL, "plpgsql"))
         .forEach((oid, name) ->
             rows.next()
@@ -163,7 +164,8 @@ final class PgFunctions {
                 .set("lanowner", SystemOids.OWNER)
                 .set("lanispl", oid == PLPGSQL)
                 .set("lanpltrusted", oid != INTERNAL)
-                .all(0, "lanplcallfoid", "laninline", "lanvalidator"));
+                .set("lanplcallfoid", oid == PLPGSQL ? handler : 0)
+                .all(0, "laninline", "lanvalidator"));
   }
 
   private static void routines(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {

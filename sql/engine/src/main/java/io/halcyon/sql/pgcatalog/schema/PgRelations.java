@@ -14,6 +14,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.function.SupportFunctions;
 import io.halcyon.sql.pgcatalog.AclColumns;
 import io.halcyon.sql.pgcatalog.SystemOids;
 import io.halcyon.sql.pgcatalog.SystemRows;
@@ -57,11 +58,20 @@ final class PgRelations {
         SystemTable.of(
             "pg_catalog.pg_am",
             (_, _, rows) -> {
-              var _ = rows.next().set("oid", HEAP).set("amname", "heap").set("amtype", "t");
-              METHODS.forEach((name, oid) -> {
-                var _ = rows.next().set("oid", oid).set("amname", name).set("amtype", "i");
-              });
+              method(rows, HEAP, "heap", "t", "heap_tableam_");
+              METHODS.forEach(
+                  (name, oid) -> method(rows, oid, name, "i", name.equals("btree") ? "bt" : name));
             }));
+  }
+
+  /// Tools list only the methods whose handler is in `pg_proc`.
+  private static void method(SystemRows rows, long oid, String name, String type, String prefix) {
+    var _ =
+        rows.next()
+            .set("oid", oid)
+            .set("amname", name)
+            .set("amtype", type)
+            .set("amhandler", SupportFunctions.orCallable(prefix + "handler").getFirst().id());
   }
 
   /// Returns the OID of an index's access method.

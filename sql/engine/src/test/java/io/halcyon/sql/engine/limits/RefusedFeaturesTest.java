@@ -49,7 +49,13 @@ class RefusedFeaturesTest {
           create domain d as circle | circle
           select cmin from t | cmin
           select ctid from pg_class | ctid
-          select xmin from pg_class | xmin
+          select xmin from pg_stat_activity | xmin
+          select from t where xmin = pg_current_xact_id()::xid | transaction ID
+          select from t where xmin::text = (txid_current() % 4294967296)::text | transaction ID
+          select from t where xmin::text in ('1', txid_current_if_assigned()::text) | transaction ID
+          delete from t where pg_current_xact_id()::xid is distinct from xmin | transaction ID
+          select from pg_class where xmin <> pg_current_xact_id()::xid | transaction ID
+          select from t order by age(xmin) | age
           create aggregate a(int order by int) (sfunc = int4pl, stype = int) | ordered-set
           create aggregate a(int) (sfunc = int4pl, stype = internal) | internal
           set time zone 'ABC3DEF,100,200' | transition

@@ -292,6 +292,28 @@ class TablespacesTest {
   }
 
   @Test
+  void itsSizeCountsAllDatabasesAndNeedsAccessToThem() {
+    run(
+        "create role ann login; create database d tablespace eu; revoke all on database d from public");
+    fill("t", 10);
+    SessionRunner inD = SessionRunner.inDatabase(sql.storage, "d");
+    inD.run("create table far as select 1 as i");
+    assertThat(
+            sql.run(
+                """
+                select pg_tablespace_size('eu') = pg_total_relation_size('t') + pg_database_size('d'),
+                  pg_database_size('d') > 0, pg_tablespace_size('us')
+                """))
+        .containsExactly("t,t,0");
+
+    run("grant create on tablespace eu to ann; set role ann");
+    assertThat(sql.sqlState("select pg_tablespace_size('us')")).isEqualTo("42501");
+    assertThat(sql.sqlState("select pg_tablespace_size('eu')")).isEqualTo("42501");
+    run("reset role; grant connect on database d to ann; set role ann");
+    assertThat(sql.run("select pg_tablespace_size('eu') > 0")).containsExactly("t");
+  }
+
+  @Test
   void usingATablespaceNeedsAPrivilege() {
     run(
         "create role ann login; grant create on schema public to ann; create database d owner ann tablespace eu");

@@ -157,6 +157,8 @@ class CumulativeStatisticsTest {
 
     assertThat(index("t_pkey")).containsExactly("1,1,1");
     assertThat(index("t_a")).containsExactly("2,4,3");
+    assertThat(sql.run("select pg_stat_get_numscans(unnest('{t_pkey,t_a}'::regclass[]))"))
+        .containsExactly("1", "2");
     assertThat(table("t", "seq_scan, seq_tup_read, idx_scan, analyze_count"))
         .containsExactly("3,18000,3,1");
     assertThat(table("u", "seq_scan, seq_tup_read >= 6000")).containsExactly("1,t");

@@ -1,22 +1,21 @@
-package io.halcyon.sql.pgcatalog.monitoring;
+package io.halcyon.sql.context;
 
 import io.halcyon.core.failure.SqlState;
-import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.monitor.StatisticsReport;
 import io.halcyon.sql.monitor.StatisticsSource;
 import io.halcyon.sql.text.scalar.Calendar;
 import org.jspecify.annotations.Nullable;
 
-/// Fetches the cluster's counters for a view. Stateless.
-final class StatisticsReports {
+/// Fetches the cluster's counters for a view or function. Stateless.
+public final class StatisticsReports {
   private StatisticsReports() {}
 
   /// Fetches the counters and warns about servers that did not respond. An error would make the
   /// views useless when they are most needed.
   ///
   /// @param database the id of the database whose objects are wanted; 0 for all
-  static StatisticsReport fetch(
+  public static StatisticsReport fetch(
       StatisticsSource.Scope scope, int database, SessionContext session) {
     StatisticsReport report =
         session.services().activity().sessions().statistics().report(scope, database);
@@ -33,7 +32,7 @@ final class StatisticsReports {
   }
 
   /// Returns a `timestamptz`; null for 0.
-  static @Nullable Long time(long millis) {
+  public static @Nullable Long time(long millis) {
     return millis == 0 ? null : Calendar.ofUnixMillis(millis);
   }
 }
