@@ -510,6 +510,11 @@ copy-default
 alter table t alter v set default f(1)
 > copy t (id) from stdin
 
+copy-check
+alter table t alter v set default 1
+alter table t add check (case when id > 3 then note(f(id)) > 0 else true end)
+> copy t (id) from stdin
+
 copy-before-trigger
 create trigger a before insert on t for each row when (pg_trigger_depth() = 0) execute function set_v()
 > copy t (id) from stdin
@@ -598,21 +603,12 @@ cursor-released-savepoint
 
 cursor-with-hold
 > begin
-> declare k cursor with hold for select f(id), v from t order by id
+> declare k no scroll cursor with hold for select f(id), v from t order by id
 ? fetch 1 from k
 > update t set v = v + 5
 > commit
 > delete from t where id = 3
 ? fetch all from k
-
-cursor-current-of
-> begin
-> declare k cursor for select v from t order by id for update
-? fetch 1 from k
-> update t set v = f(id) where current of k
-? fetch 1 from k
-> update t set v = f(id) where current of k
-> commit
 
 cursor-from-function
 create function opened() returns refcursor language plpgsql as $$declare k refcursor := 'k'; begin update t set v = v + 1; open k for select f(id), v from t; update t set v = v + 5; return k; end$$

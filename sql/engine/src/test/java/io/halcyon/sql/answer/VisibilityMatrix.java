@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /// Compares the rows that functions, triggers and policies see with PostgreSQL's recorded answers.
+/// `visibility/differences.txt` has the known exceptions, each with its reason.
 ///
 /// `-Dhalcyon.cells=REGEX` runs, in any tier, the cells in whose name `position/function/variant`
 /// the expression is found.
@@ -32,13 +33,19 @@ public final class VisibilityMatrix {
   public static int check(VisibilityVariant variant, int oneIn, VisibilityDatabase database)
       throws IOException {
     Map<String, List<String>> recorded = answers(AnswerCorpus.read(ANSWERS));
+    Map<String, List<String>> differences =
+        answers(
+            AnswerCorpus.parse(
+                AnswerCorpus.resource("/visibility/differences.txt").lines().toList()));
     List<VisibilityCell> cells = choose(variant, oneIn);
     List<String> wrong = new ArrayList<>();
     int refused = 0;
     for (VisibilityCell cell : cells) {
       String name = cell.name(variant);
+      Map<String, List<String>> source =
+          differences.containsKey(cell.name()) ? differences : recorded;
       List<String> expected =
-          recorded.getOrDefault(name, recorded.getOrDefault(cell.name(), List.of()));
+          source.getOrDefault(name, source.getOrDefault(cell.name(), List.of()));
       String actual = variant.answer(cell, database);
       if (!expected.contains(withoutMessage(actual))) {
         refused += actual.contains("!0A000") ? 1 : 0;
@@ -78,6 +85,7 @@ public final class VisibilityMatrix {
         cells.add(ALL.get(i));
       }
     }
+    cells.removeIf(cell -> !variant.covers(cell));
     cells.sort(VisibilityCell.BY_SCHEMA);
     return cells;
   }

@@ -35,10 +35,15 @@ public enum VisibilityVariant {
   public static final int WIDE_ROW_BYTES = 5000;
 
   private static final Pattern NESTABLE =
-      Pattern.compile("(select|values|insert|update|delete|merge|with) (?!.*current of).*");
+      Pattern.compile("(select|values|insert|update|delete|merge|with) .*");
 
   public String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /// Temporary tables have no row-level security.
+  boolean covers(VisibilityCell cell) {
+    return this != TEMPORARY || !cell.position().startsWith("policy-");
   }
 
   /// Runs a cell. Returns the sorted rows of each query, and then either the first SQLSTATE or the

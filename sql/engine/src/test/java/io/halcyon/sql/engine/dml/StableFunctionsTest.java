@@ -7,7 +7,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// A stable function never sees what its calling statement has written, whatever volatile functions
 /// and triggers that statement has. The answers are those of PostgreSQL 15.
@@ -40,27 +39,18 @@ class StableFunctionsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "select add(i), total() from generate_series(6, 8) i",
-        "select add(i), of(i) from generate_series(6, 8) i",
-        "select add(6), nested(6)",
-        "select remove(1), of(1)",
-        "select scratch(1), scratches()",
-        "insert into source values (6), (7) returning total()",
-        "insert into t select i, current_total() + total() from generate_series(6, 8) i",
-        "update t set v = coalesce(of(id - 1), 0) + 1 + zero()"
-      })
-  void aReadOfThoseWritesIsRefused(String statement) {
-    assertThat(sql.sqlState(statement)).isEqualTo("0A000");
-    assertThat(sql.run("select total()")).containsExactly("5");
-  }
-
-  @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       textBlock =
           """
+          select add(i) + total() from generate_series(6, 8) i             | 5 5 5
+          select add(i) + coalesce(of(i), -1) from generate_series(6, 8) i | -1 -1 -1
+          select add(6) + coalesce(nested(6), -1)                          | -1
+          select remove(1) + of(1)                                         | 1
+          select scratch(1) + scratches()                                  | 0
+          insert into source values (6), (7) returning total()             | 5 5
+          insert into t select i, current_total() + total() from generate_series(6, 8) i returning v | 10 20 40
+          update t set v = coalesce(of(id - 1), 0) + 1 + zero() returning v | 1 2 2 2 2
           select add(i) + of(1) from generate_series(6, 8) i               | 1 1 1
           select total() + add(6)                                          | 5
           select add(i) + current_total() + of(1) from generate_series(6, 7) i | 7 8
@@ -68,7 +58,7 @@ class StableFunctionsTest {
           update t set v = of(5) + 1 + zero() where id < 4 returning v     | 2 2 2
           update t set v = coalesce(of(id - 1), 0) + 1 returning v         | 1 2 2 2 2
           """)
-  void otherReadsAreAnswered(String statement, String rows) {
+  void itSeesTheRowsAsOfTheStatementsStart(String statement, String rows) {
     assertThat(String.join(" ", sql.run(statement))).isEqualTo(rows);
   }
 
@@ -90,6 +80,6 @@ class StableFunctionsTest {
         set role clerk
         """);
 
-    assertThat(sql.sqlState("insert into source values (6)")).isEqualTo("0A000");
+    assertThat(sql.sqlState("insert into source values (6)")).isEqualTo("42501");
   }
 }
