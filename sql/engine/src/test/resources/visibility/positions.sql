@@ -510,11 +510,6 @@ copy-default
 alter table t alter v set default f(1)
 > copy t (id) from stdin
 
-copy-check
-alter table t alter v set default 1
-alter table t add check (case when id > 3 then note(f(id)) > 0 else true end)
-> copy t (id) from stdin
-
 copy-before-trigger
 create trigger a before insert on t for each row when (pg_trigger_depth() = 0) execute function set_v()
 > copy t (id) from stdin

@@ -3,6 +3,7 @@ package io.halcyon.sql.execute;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.CompiledExpression;
@@ -146,8 +147,13 @@ public final class Executor implements EvaluationContext.Subqueries {
 
   /// Plans a query, and opens it when its first row is requested.
   public BatchSource openLazily(BoundQuery query, EvaluationContext context) {
-    PhysicalPlan plan = plan(query, context);
+    // A plan may hold the value of `current_user`, and a definer's cursor may be returned.
+    PhysicalPlan early =
+        SecurityContext.of(context.session()).reason() == SecurityContext.Reason.DEFINER
+            ? null
+            : plan(query, context);
     return BatchSources.lazily(() -> {
+      PhysicalPlan plan = early != null ? early : plan(query, context);
       if (callOrder.changesSettings()) {
         runSettingSubqueries(plan, context);
       }

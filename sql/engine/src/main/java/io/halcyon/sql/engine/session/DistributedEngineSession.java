@@ -448,8 +448,7 @@ public final class DistributedEngineSession implements EngineSession {
       audit()
           .onAccesses(statement.catalog(), statement.accesses(), statement.returnsRows(), ofClient);
     }
-    boolean usesTables = !statement.isTableless();
-    if (usesTables) {
+    if (!statement.isTableless()) {
       transaction.markUsed();
     }
     services
@@ -468,8 +467,8 @@ public final class DistributedEngineSession implements EngineSession {
     transaction.setCursors(cursors);
     return openStatements.open(
         budget,
-        usesTables,
-        !statement.onlyReads(),
+        !statement.isTableless(),
+        UnchangedTables.ofWriter(statement, transaction),
         () -> dispatcher.run(execution, all, request.parameters(), budget, request.context()));
   }
 

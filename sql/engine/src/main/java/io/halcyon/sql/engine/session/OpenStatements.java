@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// Owned by the session's thread.
 final class OpenStatements {
   /// @param number the statement's sequence number in the session
-  private record Open(PortalRows rows, long number, boolean readsTables, boolean writes) {}
+  private record Open(
+      PortalRows rows, long number, boolean readsTables, @Nullable UnchangedTables ofWriter) {}
 
   // The open results of the current transaction. `WITH HOLD` cursors own their results after the
   // commit.
@@ -27,15 +28,19 @@ final class OpenStatements {
 
   /// Runs a statement with its own memory budget, which is held until its rows are closed.
   ///
-  /// @param writes whether reading its rows may write
-  Rows open(MemoryBudget budget, boolean readsTables, boolean writes, Supplier<Rows> statement) {
+  /// @param ofWriter see {@link UnchangedTables#ofWriter}
+  Rows open(
+      MemoryBudget budget,
+      boolean readsTables,
+      @Nullable UnchangedTables ofWriter,
+      Supplier<Rows> statement) {
     if (!open.isEmpty()) {
       budget.countPages();
     }
     PortalRows rows = null;
     try {
       rows = new PortalRows(statement.get(), budget, this::onClosed);
-      open.add(new Open(rows, opened++, readsTables, writes));
+      open.add(new Open(rows, opened++, readsTables, ofWriter));
       return rows;
     } finally {
       if (rows == null) {
@@ -48,15 +53,20 @@ final class OpenStatements {
     open.removeIf(each -> each.rows() == rows);
   }
 
-  /// Materializes the results that read tables, and returns whether it has read any.
+  /// Materializes the results that read tables, and returns whether it has read any. One whose
+  /// functions write stays as it is within a later savepoint, whose rollback would undo the writes
+  /// of rows that are yet to be fetched.
   ///
   /// @throws io.halcyon.sql.error.SqlError if one that writes fails, and so leaves partial writes
   boolean materializeAll() {
     boolean any = false;
     for (Open each : List.copyOf(open)) {
-      if (each.readsTables() && each.rows().materializeReads()) {
+      UnchangedTables ofWriter = each.ofWriter();
+      if (ofWriter != null && savepoints.states().anyMatch(next -> next > each.number())) {
+        each.rows().checkBeforeReads(ofWriter);
+      } else if (each.readsTables() && each.rows().materializeReads()) {
         any = true;
-        if (each.writes()) {
+        if (ofWriter != null) {
           each.rows().requireComplete();
         }
       }

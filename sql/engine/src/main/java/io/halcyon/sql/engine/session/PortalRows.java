@@ -30,6 +30,7 @@ final class PortalRows implements Rows {
   // Thrown once the rows before it have been consumed, and on every later call, because continuing
   // would skip rows.
   private @Nullable SqlError failure;
+  private Runnable beforeReads = () -> {};
   private boolean materialized;
   // Whether a read is in progress, which may re-enter through a function that the query calls.
   private boolean reading;
@@ -43,6 +44,13 @@ final class PortalRows implements Rows {
     this.onClose = onClose;
   }
 
+  /// Sets a check that runs whenever more rows are read from the tables.
+  void checkBeforeReads(Runnable check) {
+    if (!reading) {
+      beforeReads = check;
+    }
+  }
+
   /// Like {@link #materialize}, but the rows of a locking query are still locked only when they are
   /// fetched. Returns false if there was nothing to do.
   boolean materializeReads() {
@@ -52,6 +60,7 @@ final class PortalRows implements Rows {
     boolean detached;
     reading = true;
     try {
+      beforeReads.run();
       detached = rows.detachFromTables();
     } catch (SqlError e) {
       failure = e;
@@ -76,6 +85,7 @@ final class PortalRows implements Rows {
     List<SqlType> types = columns().stream().map(OutputColumn::type).toList();
     SpillFile file = null;
     try {
+      beforeReads.run();
       for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
         if (file == null && memory.offer(batch, 0)) {
           buffered.add(batch);
@@ -123,6 +133,7 @@ final class PortalRows implements Rows {
     reading = true;
     try {
       if (!materialized) {
+        beforeReads.run();
         return rows.next(wanted);
       }
       return spilled == null ? null : spilled.next();

@@ -176,7 +176,7 @@ final class SandboxedExecutor implements StatementExecutor {
         .open(
             budget,
             false,
-            false,
+            null,
             () ->
                 QueryRows.open(
                     query,

@@ -44,6 +44,8 @@ class ObservedInsertsTest {
           select id + x from s, n() x where id < 4                         | 1 2 3
           select id from s where id < 4 and id > (select n())              | 1 2 3
           select id from s where id < 3 and others() = 0 and not exists (table t) | 1 2
+          select id from s where n(id) < 2 and not exists (select from t where t.id = s.id) | 1 2
+          select id from s where n(id) < 2 and before() = 0                | 1 2
           select id from s where id < 3 and others() = before()            | 1 2
           select id from s where id = 1 and n() = 0 and not exists (table t) | 1
           """)
@@ -51,12 +53,5 @@ class ObservedInsertsTest {
     sql.run("insert into t " + source);
 
     assertThat(String.join(" ", sql.run("select id from t order by id"))).isEqualTo(rows);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"not exists (select from t where t.id = s.id)", "before() = 0"})
-  void itIsRefusedWhereAnotherPartMustNotSeeThem(String condition) {
-    assertThat(sql.sqlState("insert into t select id from s where n(id) < 2 and " + condition))
-        .isEqualTo("0A000");
   }
 }
