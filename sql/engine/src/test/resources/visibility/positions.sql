@@ -169,6 +169,12 @@ insert-select-sorted
 insert-other-table
 > insert into log select id, f(id) + v from t
 
+insert-from-function
+> insert into t select id + 10, n from s, (select f(1) n) once
+
+insert-late-subquery
+> insert into t select g + 10, case when g > 1 then (select f(1)) else 1 end from generate_series(1, 3) g
+
 insert-returning
 ? insert into t select id + 10, 1 from s returning f(id)
 
@@ -235,6 +241,9 @@ update-set-subquery
 
 update-where
 > update t set v = v + 1 where f(id) < 32
+
+update-where-subquery
+> update s set v = v + 1 where v < (select f(1))
 
 update-key
 > update t set id = id + 10, v = f(id)

@@ -561,8 +561,10 @@ public record PreparedStatement(
     if (!anyPart(_ -> false, _ -> true)) {
       return calls(routines::mayWrite);
     }
-    return (bound instanceof OfDml(_, var ctes) && ctes.isEmpty())
-        ? callsItself(routines::dependOnOrder)
+    return (bound instanceof OfDml(var dml, var ctes) && ctes.isEmpty())
+        ? callsItself(routines::mayWrite)
+            || routines.dependOnOrder(LaterCalls.in(dml.source()))
+            || routines.dependOnOrder(UserCalls.in(dml.computed()))
         : calls(routines::dependOnOrder) || changesViews();
   }
 

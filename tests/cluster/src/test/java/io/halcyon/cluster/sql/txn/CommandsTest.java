@@ -143,6 +143,23 @@ class CommandsTest {
     assertThat(cost.requests()).isLessThan(5);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "INSERT INTO t SELECT -id, c FROM t, counted() c WHERE id <= 200",
+        "INSERT INTO t SELECT -id, (SELECT counted()) FROM t WHERE id <= 200",
+        "UPDATE t SET id = -id, n = 3000 WHERE id <= 200 AND n < (SELECT counted())"
+      })
+  void aReaderThatRunsBeforeTheFirstRowLeavesTheWritesInBatches(String statement) throws Exception {
+    own.ok(
+        "CREATE FUNCTION counted() RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT count(*) FROM t); END'");
+
+    Costs.Cost cost = CLUSTER.costs().measure(() -> own.ok(statement));
+
+    assertThat(cost.requests()).isLessThan(20);
+    assertThat(own.run("SELECT count(*) FROM t WHERE n = 3000")).isEqualTo("200");
+  }
+
   @Test
   void theInsertsOfAQuerysFunctionShareTheirRequests() throws Exception {
     own.ok(
