@@ -20,6 +20,7 @@ import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -211,6 +212,9 @@ public final class CatalogView implements Catalog {
               && hides(Extension.PG_STAT_STATEMENTS, schemas(name), last))) {
         return computed;
       }
+      if (Extension.hasView(last) && isCreatedIn(Extension.PG_STAT_STATEMENTS, List.of(schema))) {
+        return virtual.getOrDefault(SYSTEM, Map.of()).get(last);
+      }
       Relation found = inside == null ? stored(schema, last) : null;
       if (found != null) {
         return snapshot.described(found);
@@ -346,18 +350,22 @@ public final class CatalogView implements Catalog {
   }
 
   /// Returns whether a user's type or relation comes before a schema in which the extension was
-  /// created. In that schema, the extension wins only over a relation.
+  /// created.
   private boolean hides(Extension extension, List<String> schemas, String own) {
     for (String schema : schemas) {
-      if (userType(List.of(schema, own)) != null) {
-        return true;
-      } else if (isCreatedIn(extension, List.of(schema))) {
+      if (isCreatedIn(extension, List.of(schema))) {
         return false;
-      } else if (stored(schema, own) != null) {
+      } else if (userType(List.of(schema, own)) != null || stored(schema, own) != null) {
         return true;
       }
     }
     return false;
+  }
+
+  /// Returns whether an extension was created in `schema`, or in one that is searched before it.
+  boolean precedes(@Nullable Extension extension, int schema, List<String> searched) {
+    int place = searched.indexOf(snapshot.schemaName(schema));
+    return extension != null && isCreatedIn(extension, searched.subList(0, place + 1));
   }
 
   boolean isCreatedIn(Extension extension, List<String> schemas) {
@@ -476,6 +484,27 @@ public final class CatalogView implements Catalog {
   ///
   /// @param caller null outside a function
   public List<Function> overloads(List<String> name, @Nullable FunctionDescriptor caller) {
+    List<Function> found = candidates(name, caller);
+    if (!Lists.any(found, Function::isOfUsers) || Extension.overloads(name.getLast()).isEmpty()) {
+      return found;
+    }
+    // The functions of a created extension are the first of its schema.
+    Map<Integer, Integer> schemas = new HashMap<>();
+    alongPath(name).forEach(own -> schemas.put(own.id(), own.schema()));
+    Map<Integer, Function> ordered = new LinkedHashMap<>();
+    for (Function each : found) {
+      Integer schema = schemas.get(each.id());
+      for (Function theirs : Extension.overloads(name.getLast())) {
+        if (schema != null && precedes(Extension.of(theirs), schema, schemas(name))) {
+          ordered.putIfAbsent(theirs.id(), theirs);
+        }
+      }
+      ordered.putIfAbsent(each.id(), each);
+    }
+    return List.copyOf(ordered.values());
+  }
+
+  private List<Function> candidates(List<String> name, @Nullable FunctionDescriptor caller) {
     List<Function> builtIn = Catalog.BUILT_IN.functions(name);
     Routines routines = snapshot.routines();
     if (builtIn.isEmpty() || routines.isEmpty()) {

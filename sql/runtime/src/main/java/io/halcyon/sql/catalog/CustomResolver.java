@@ -6,6 +6,7 @@ import io.halcyon.sql.error.Position;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Operator;
+import io.halcyon.sql.function.Operators;
 import io.halcyon.sql.function.UserCasts;
 import io.halcyon.sql.lexer.IdName;
 import io.halcyon.sql.lexer.QuotedName;
@@ -85,9 +86,20 @@ public record CustomResolver(
     return named.isEmpty()
         ? List.of()
         : named.stream()
-            .filter(each -> (each.left() == 0) == prefix)
+            .filter(each -> (each.left() == 0) == prefix && !isHidden(each, schema))
             .map(each -> offered(each, !schema.isEmpty()))
             .toList();
+  }
+
+  /// Returns whether a created extension's operator with the same operands is found first.
+  private boolean isHidden(OperatorDescriptor own, List<String> schema) {
+    List<String> searched = schema.isEmpty() ? view.searchPath() : List.of(schema.getLast());
+    return Lists.any(
+        Operators.named(own.name(), own.left() == 0),
+        theirs ->
+            theirs.right().declaredOid() == own.right()
+                && (theirs.left() == null || theirs.left().declaredOid() == own.left())
+                && view.precedes(Extension.of(theirs), own.schema(), searched));
   }
 
   private Offered offered(OperatorDescriptor own, boolean qualified) {

@@ -16,7 +16,10 @@ import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.encoding.MissingValueTexts;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.function.Extension;
+import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails.Label;
+import io.halcyon.sql.type.Types;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -59,7 +62,14 @@ public final class EnumDdlExecutor {
 
   /// @throws SqlError if a type has that name, or a relation does, whose row type would collide
   void requireNameUnused(int place, String name) {
-    if (editor.snapshot().userType(place, name) != null
+    SqlType builtIn = Types.findDeclared(name);
+    boolean ofExtension =
+        builtIn != null
+            && Extension.has(builtIn)
+            && editor.snapshot().find(place) instanceof SchemaDescriptor schema
+            && schema.extensions().contains(Extension.of(builtIn).sqlName());
+    if (ofExtension
+        || editor.snapshot().userType(place, name) != null
         || editor.snapshot().relation(place, name) != null) {
       throw new SqlError(SqlState.DUPLICATE_OBJECT, "type \"%s\" already exists".formatted(name));
     }
