@@ -206,6 +206,9 @@ final class CallBinder {
     if (!isCast) {
       return null;
     }
+    if (!call.at().stored() && extensionAccepts(call.function(), given)) {
+      coercion.custom.requireTrusted(name, target);
+    }
     context.references.type(target, call.function().at());
     int modifier = target.domain() == null ? -1 : target.domain().modifier();
     return coercion.toDeclared(operand, target, modifier, Cast.Context.EXPLICIT, call.at());
@@ -215,9 +218,20 @@ final class CallBinder {
     return Lists.any(candidates(name, given), each -> each.arguments().equals(given.types()));
   }
 
+  /// Returns whether a call may be one of an extension's function, or a cast to its type.
+  private boolean extensionAccepts(QualifiedName name, Given given) {
+    @Nullable SqlType type = Types.findDeclared(name.last());
+    List<Candidate<Match>> theirs = candidates(Extension.overloads(name.last()), given);
+    return (type != null && Extension.has(type) && given.values().size() == 1)
+        || !CandidateChoice.matching(given.types(), theirs, coercion.casts(name.at())).isEmpty();
+  }
+
   private Choice choose(
       String kind, QualifiedName name, Given given, Position at, Expression.@Nullable Call call) {
     Choice choice = best(kind, name, given, at, call);
+    if (choice.function().isOfUsers() && !name.at().stored() && extensionAccepts(name, given)) {
+      coercion.custom.requireTrusted(name.parts(), choice.function());
+    }
     context.resolved(choice.function(), at);
     context.references.function(choice.function(), name.at());
     if (choice.function().steps() != null) {

@@ -45,6 +45,15 @@ public interface CustomNames {
     return false;
   }
 
+  /// Checks a function that takes a call which an extension would accept.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 42501 if the name has no schema and the function is an
+  ///   untrusted role's
+  default void requireTrusted(List<String> name, Function function) {}
+
+  /// As {@link #requireTrusted(List, Function)}, for a type that makes the call a cast.
+  default void requireTrusted(List<String> name, SqlType type) {}
+
   /// @param type the unqualified name of a core type
   /// @throws io.halcyon.sql.error.SqlError 0A000 if PostgreSQL would find a user's type
   default void requireUnshadowed(String type) {}

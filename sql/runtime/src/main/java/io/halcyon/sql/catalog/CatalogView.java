@@ -40,7 +40,7 @@ public final class CatalogView implements Catalog {
   // The view whose query contains the relation names; null for a statement's own text.
   private final @Nullable Relation inside;
   private final boolean sealed;
-  private final Predicate<OperatorDescriptor> trusted;
+  private final Predicate<Descriptor> trusted;
   private final ReferenceListener references;
   private final BooleanSupplier asciiC;
 
@@ -66,7 +66,7 @@ public final class CatalogView implements Catalog {
         virtual,
         null,
         false,
-        _ -> false,
+        object -> !(object instanceof OperatorDescriptor),
         ReferenceListener.NONE,
         asciiC);
   }
@@ -77,7 +77,7 @@ public final class CatalogView implements Catalog {
       Map<String, Map<String, RelationDescriptor>> virtual,
       @Nullable Relation inside,
       boolean sealed,
-      Predicate<OperatorDescriptor> trusted,
+      Predicate<Descriptor> trusted,
       ReferenceListener references,
       BooleanSupplier asciiC) {
     this.asciiC = asciiC;
@@ -104,11 +104,13 @@ public final class CatalogView implements Catalog {
         snapshot, withSystem(path, snapshot), virtual, inside, sealed, trusted, references, asciiC);
   }
 
-  /// Returns the resolver for a role's DDL, whose expressions may call the operators that it
-  /// trusts.
-  public CatalogView trusting(Predicate<OperatorDescriptor> operators) {
+  /// Returns the resolver for a session's statement.
+  ///
+  /// @param objects those that may take an unqualified name from another operator, or from an
+  ///   extension's object
+  public CatalogView trusting(Predicate<Descriptor> objects) {
     return new CatalogView(
-        snapshot, searchPath, virtual, inside, sealed, operators, references, asciiC);
+        snapshot, searchPath, virtual, inside, sealed, objects, references, asciiC);
   }
 
   /// Returns the resolver for the query of a view or materialized view. The reader's search path
@@ -217,6 +219,9 @@ public final class CatalogView implements Catalog {
       }
       Relation found = inside == null ? stored(schema, last) : null;
       if (found != null) {
+        if (Extension.hasView(last)) {
+          requireTrusted("relation", name, (Descriptor) found);
+        }
         return snapshot.described(found);
       }
     }
@@ -328,11 +333,11 @@ public final class CatalogView implements Catalog {
       return builtIn;
     }
     UserDefinedType userType = userType(name);
-    if (userType != null) {
-      return snapshot.type(userType.id());
-    }
-    if (find(name) instanceof Descriptor relation) {
-      return RowTypes.of(relation, snapshot);
+    if ((userType != null ? userType : find(name)) instanceof Descriptor own) {
+      if (builtIn != null) {
+        requireTrusted("type", name, own);
+      }
+      return userType != null ? snapshot.type(userType.id()) : RowTypes.of(own, snapshot);
     }
     // PostgreSQL names an array type with a leading underscore.
     List<String> element = new ArrayList<>(name);
@@ -342,6 +347,33 @@ public final class CatalogView implements Catalog {
     return of == null
         ? null
         : of.domain() == null ? Types.arrayOf(of) : DomainDescriptor.arrayOf(of);
+  }
+
+  boolean trusts(Descriptor object) {
+    return trusted.test(object);
+  }
+
+  /// Checks a user's object that takes a name from an extension's.
+  ///
+  /// @throws SqlError 42501 if the name has no schema and the object is not trusted
+  void requireTrusted(String kind, List<String> name, Descriptor object) {
+    if (name.size() == 1 && !trusts(object)) {
+      throw new SqlError(
+              SqlState.INSUFFICIENT_PRIVILEGE,
+              "%s %s belongs to an untrusted role, and would replace an extension's"
+                  .formatted(kind, QuotedName.of(name.getLast())))
+          .withHint("Name its schema, or change its owner.");
+    }
+  }
+
+  /// Checks the function that a name in the definition of an operator, a cast, an aggregate or a
+  /// range type resolves to; see {@link CustomNames#requireTrusted(List, Function)}.
+  public void requireTrusted(List<String> name, Function function) {
+    if (Lists.any(
+        Extension.overloads(name.getLast()),
+        each -> each.arguments().size() == function.arguments().size())) {
+      customNames().requireTrusted(name, function);
+    }
   }
 
   private boolean hidesExtensionType(List<String> name, SqlType type) {
@@ -594,7 +626,7 @@ public final class CatalogView implements Catalog {
 
   /// @param listener see {@link CustomNames#chosen}
   public CustomNames customNames(BiConsumer<CustomObject, Position> listener) {
-    return CustomResolver.of(this, null, trusted, listener);
+    return new CustomResolver(this, true, listener);
   }
 
   @Override

@@ -99,10 +99,10 @@ public final class CustomObjects implements UserCasts {
         : catalog.routines().of(id).signature();
   }
 
-  /// Returns whether an operator may take a call, in a function's body, that another operator would
-  /// accept. The body may run with privileges that the operator's owner lacks.
-  boolean isTrustedIn(FunctionDescriptor caller, OperatorDescriptor operator) {
-    RoleDescriptor owner = catalog.owner(operator.id());
+  /// Returns whether an object may take a name, in a function's body, from another object. The body
+  /// may run with privileges that the object's owner lacks.
+  public boolean isTrustedIn(FunctionDescriptor caller, Descriptor object) {
+    RoleDescriptor owner = catalog.owner(object.id());
     return owner.is(RoleDescriptor.Attribute.SUPERUSER)
         || owner.id() == catalog.owner(caller.id()).id();
   }

@@ -15,40 +15,16 @@ import io.halcyon.sql.type.Types;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves the names of {@link CustomObject}s along a search path.
 ///
-/// @param trusted see {@link CustomNames.Offered#trusted}
 /// @param trustsTypeOwners whether an operator is also trusted with values of its owner's types
 /// @param listener see {@link CustomNames#chosen}
 public record CustomResolver(
-    CatalogView view,
-    Predicate<OperatorDescriptor> trusted,
-    boolean trustsTypeOwners,
-    BiConsumer<CustomObject, Position> listener)
+    CatalogView view, boolean trustsTypeOwners, BiConsumer<CustomObject, Position> listener)
     implements CustomNames {
-  /// Returns the resolver for a role's statement. A function's body trusts fewer operators than the
-  /// role, because its caller chooses the search path and perhaps the types.
-  ///
-  /// @param caller the function whose body contains the statement, or null
-  /// @param trusted the operators that the role trusts
-  public static CustomResolver of(
-      CatalogView view,
-      @Nullable FunctionDescriptor caller,
-      Predicate<OperatorDescriptor> trusted,
-      BiConsumer<CustomObject, Position> listener) {
-    return caller == null
-        ? new CustomResolver(view, trusted, true, listener)
-        : new CustomResolver(
-            view,
-            operator -> view.snapshot().customObjects().isTrustedIn(caller, operator),
-            false,
-            listener);
-  }
-
   /// Returns the operators with a symbol in a schema or, without one, along the search path.
   public static List<OperatorDescriptor> named(
       CatalogView view, List<String> schema, String symbol) {
@@ -118,7 +94,7 @@ public record CustomResolver(
             own.negator()),
         function,
         qualified || path.indexOf(catalog.schemaName(own.schema())) < path.indexOf("pg_catalog"),
-        trusted.test(own),
+        view.trusts(own),
         trustsTypeOwners ? Lists.filter(own.types(), type -> haveOneOwner(own, type)) : List.of());
   }
 
@@ -133,6 +109,21 @@ public record CustomResolver(
     return extension != null
         && !view.isCreatedIn(extension, schema.isEmpty() ? view.searchPath() : schema)
         && !Lists.any(types, type -> Extension.has(type) && Extension.of(type) == extension);
+  }
+
+  @Override
+  public void requireTrusted(List<String> name, Function function) {
+    if (view.snapshot().find(function.id()) instanceof FunctionDescriptor own) {
+      view.requireTrusted("function", name, own);
+    }
+  }
+
+  @Override
+  public void requireTrusted(List<String> name, SqlType type) {
+    Descriptor own = view.snapshot().definerOf(type.declaredOid());
+    if (own != null) {
+      view.requireTrusted("type", name, own);
+    }
   }
 
   @Override

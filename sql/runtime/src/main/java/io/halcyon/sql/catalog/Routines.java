@@ -161,10 +161,7 @@ public final class Routines {
   /// body may run for a policy or with its owner's privileges, under a search path that the
   /// invoking user chose.
   boolean mayOverload(FunctionDescriptor overload, FunctionDescriptor caller) {
-    RoleDescriptor owner = catalog.owner(overload.id());
-    return overload.overloads()
-        && (owner.is(RoleDescriptor.Attribute.SUPERUSER)
-            || owner.id() == catalog.owner(caller.id()).id());
+    return overload.overloads() && catalog.customObjects().isTrustedIn(caller, overload);
   }
 
   /// Returns whether a function may call `currval` or the like, directly or transitively.

@@ -199,10 +199,14 @@ public final class PrivilegeChecker {
     return author.is(Attribute.SUPERUSER) || (!superuser && hasPrivilegesOf(author));
   }
 
-  /// Returns whether an operator may take a call that another would accept. Plain roles trust their
-  /// search path, as they do for functions.
-  public boolean trusts(OperatorDescriptor operator) {
-    return !superuser || trusts(catalog.owner(operator.id()));
+  /// Returns whether an object may take a name from another operator or from an extension's object.
+  /// Plain roles trust their search path. A function's body does not, because its caller chooses
+  /// that path.
+  public boolean trusts(Descriptor object, SessionContext session) {
+    FunctionDescriptor running = session.services().routineScope().runningFunction();
+    return running != null
+        ? catalog.customObjects().isTrustedIn(running, object)
+        : !superuser || trusts(catalog.owner(object.id()));
   }
 
   /// Returns whether the user may act as a role.

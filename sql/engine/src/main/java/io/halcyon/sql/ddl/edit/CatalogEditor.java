@@ -88,7 +88,7 @@ public final class CatalogEditor {
   }
 
   public CatalogView view() {
-    return transaction.view(session).trusting(operator -> privilegeChecker().trusts(operator));
+    return transaction.view(session).trusting(object -> privilegeChecker().trusts(object, session));
   }
 
   public MessageNames names() {

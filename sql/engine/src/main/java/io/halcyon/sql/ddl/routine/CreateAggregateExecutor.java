@@ -200,6 +200,7 @@ public final class CreateAggregateExecutor {
                     SqlState.UNDEFINED_FUNCTION,
                     "function %s does not exist".formatted(signature)));
     Function function = step.function();
+    editor.view().requireTrusted(name, function);
     if (function.returnsSet()) {
       throw new SqlError(
           SqlState.DATATYPE_MISMATCH, "function %s returns a set".formatted(signature));

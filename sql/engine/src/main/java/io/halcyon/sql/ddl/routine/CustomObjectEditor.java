@@ -105,6 +105,7 @@ public record CustomObjectEditor(CatalogEditor editor) {
           SqlState.AMBIGUOUS_FUNCTION, "function name \"%s\" is not unique".formatted(written));
     }
     Function function = found.getFirst();
+    editor.view().requireTrusted(name.parts(), function);
     if (function.kind() != Function.Kind.FUNCTION) {
       throw new SqlError(
           SqlState.WRONG_OBJECT_TYPE, "%s is not a normal function".formatted(written));

@@ -132,6 +132,7 @@ public record RangeDdlExecutor(CatalogEditor editor) {
                 new SqlError(
                     SqlState.UNDEFINED_FUNCTION,
                     "function %s does not exist".formatted(signature)));
+    editor.view().requireTrusted(name.parts(), function);
     boolean returnsFloat = function.result().equals(Types.FLOAT8) && !function.returnsSet();
     if (!returnsFloat || function.volatility() != Function.Volatility.IMMUTABLE) {
       throw new SqlError(

@@ -56,4 +56,91 @@ class ExtensionNamesakesTest {
       }
     }
   }
+
+  @Test
+  void anUntrustedTypeOrViewNeedsItsSchema() {
+    sql.run(
+        """
+        create function declares() returns bool language plpgsql security definer
+          as $$ declare v citext := 'A'; begin return v = 'a'; end $$;
+        create function casts() returns bool language sql immutable
+          as $$ select 'A'::citext = 'a' $$;
+        create function reads() returns void language plpgsql security definer
+          as $$ begin perform from pg_stat_statements; end $$;
+        create function creates() returns void language plpgsql security definer
+          as $$ begin create table made (c citext); end $$;
+        create table checked (n int check (casts()))
+        """);
+    asPlain(
+        """
+        create domain citext as text; create domain soundex as text;
+        create view pg_stat_statements as select 1 as own;
+        create function own() returns bool language sql as $$ select 'A'::citext = 'a' $$
+        """);
+    for (String each :
+        new String[] {
+          "select 'a'::citext",
+          "select '{a}'::_citext",
+          "select citext('a')",
+          "select soundex('a')",
+          "create table t (c citext)",
+          "table pg_stat_statements",
+          "insert into checked values (1)"
+        }) {
+      assertThat(sql.sqlState(each)).as(each).isEqualTo("42501");
+    }
+    assertThat(sql.run("select 'A'::public.citext = 'a', own(), * from public.pg_stat_statements"))
+        .containsExactly("f,f,1");
+    sql.run("set role other");
+    assertThat(sql.run("select 'A'::citext = 'a'")).containsExactly("f");
+    for (String each : new String[] {"declares", "casts", "reads", "creates"}) {
+      assertThat(sql.sqlState("select %s()".formatted(each))).as(each).isEqualTo("42501");
+    }
+  }
+
+  @Test
+  void aCallersTemporaryViewIsNotReadByADefiner() {
+    sql.run(
+        """
+        create function reads() returns void language plpgsql security definer
+          set search_path = pg_catalog, pg_temp as $$ begin perform from pg_stat_statements; end $$;
+        create temp view pg_stat_statements as select 1 as own
+        """);
+    assertThat(sql.run("table pg_stat_statements")).containsExactly("1");
+    sql.run("drop view pg_stat_statements");
+    sql.run("set role other; create temp view pg_stat_statements as select 2 as own");
+    assertThat(sql.sqlState("select reads()")).isEqualTo("42501");
+  }
+
+  @Test
+  void anUntrustedFunctionTakesOnlyTheCallsThatNoExtensionAccepts() {
+    sql.run(
+        """
+        create function levels() returns int language sql security definer
+          as $$ select nlevel('a.b') $$;
+        create function hashed() returns int language sql security definer
+          as $$ select length(digest('a'::text, 'md5')) $$
+        """);
+    asPlain(
+        """
+        create function digest(anyelement, text) returns bytea language sql as 'select null::bytea';
+        create function nlevel(text) returns int return 7;
+        create function ltree(text) returns int return 7;
+        create function similarity(text, text) returns real return 7;
+        create function difference(int, int) returns int return 7
+        """);
+    for (String each :
+        new String[] {
+          "select digest('a'::text, 'md5')",
+          "select ltree('a'::text)",
+          "create table t (n int default nlevel('a'))",
+          "create operator ~~~ (leftarg = text, rightarg = text, function = similarity)"
+        }) {
+      assertThat(sql.sqlState(each)).as(each).isEqualTo("42501");
+    }
+    assertThat(sql.run("select public.nlevel('a'), difference(1, 2)")).containsExactly("7,7");
+    sql.run("set role other");
+    assertThat(sql.run("select nlevel('a'), hashed()")).containsExactly("7,16");
+    assertThat(sql.sqlState("select levels()")).isEqualTo("42501");
+  }
 }
