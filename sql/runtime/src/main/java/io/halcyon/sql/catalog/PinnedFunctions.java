@@ -1,9 +1,11 @@
 package io.halcyon.sql.catalog;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Operators;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
+import io.halcyon.sql.type.Types;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -151,7 +153,46 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
         function.aggregate() == null ? function.body() : function.aggregate(),
         Set.copyOf(Lists.map(named, this::qualifiedName)),
         Lists.map(composites(function), this::fields),
-        customMeanings(function));
+        customMeanings(function),
+        namesakes(function, named));
+  }
+
+  /// Returns what decides between the objects that a body may name and their namesakes in
+  /// extensions.
+  private Set<Object> namesakes(FunctionDescriptor function, List<Descriptor> named) {
+    CustomObjects custom = catalog.customObjects();
+    Set<Object> parts = new HashSet<>();
+    for (Descriptor own :
+        Stream.concat(named.stream(), custom.usedBy(function).stream()).toList()) {
+      for (Extension extension : extensionsNaming(own)) {
+        parts.add(
+            List.of(
+                own.id(),
+                own instanceof UserDefinedType && custom.isTrustedIn(function, own),
+                Lists.map(catalog.lookups().schemasWith(extension.sqlName()), Descriptor::id)));
+      }
+    }
+    return parts;
+  }
+
+  /// Returns the extensions that have an object of the same kind and name.
+  private static List<Extension> extensionsNaming(Descriptor own) {
+    Stream<@Nullable Extension> found =
+        switch (own) {
+          case FunctionDescriptor _ -> Extension.overloads(own.name()).stream().map(Extension::of);
+          case OperatorDescriptor operator ->
+              Operators.named(own.name(), operator.left() == 0).stream().map(Extension::of);
+          case UserDefinedType _ ->
+              Stream.ofNullable(Types.findDeclared(own.name()))
+                  .filter(Extension::has)
+                  .map(Extension::of);
+          default -> Stream.empty();
+        };
+    return found.flatMap(Stream::ofNullable).toList();
+  }
+
+  private static boolean hasExtensionsTypeName(@Nullable Descriptor object) {
+    return object instanceof UserDefinedType && !extensionsNaming(object).isEmpty();
   }
 
   List<Descriptor> typesAndCollations() {
@@ -229,7 +270,7 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
           : was.objectsDifferingIn(is).stream()
               .flatMap(id -> Stream.ofNullable(catalog.find(id)))
               .flatMap(each ->
-                  each instanceof OperatorDescriptor
+                  each instanceof OperatorDescriptor || hasExtensionsTypeName(each)
                       ? catalog.routines().all().stream()
                       : each instanceof FunctionDescriptor function
                           ? Stream.of(function)
@@ -243,6 +284,10 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
     boolean anyMay =
         change.latest() instanceof CompositeDescriptor
             || old instanceof RoleDescriptor
+            || hasExtensionsTypeName(now)
+            || (old instanceof SchemaDescriptor was
+                && now instanceof SchemaDescriptor is
+                && !was.extensions().equals(is.extensions()))
             || (old instanceof SchemaDescriptor && now != null && !old.name().equals(now.name()));
     if (anyMay) {
       return catalog.routines().all().stream();

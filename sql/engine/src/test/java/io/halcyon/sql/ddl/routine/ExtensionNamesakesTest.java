@@ -143,4 +143,30 @@ class ExtensionNamesakesTest {
     assertThat(sql.run("select nlevel('a'), hashed()")).containsExactly("7,16");
     assertThat(sql.sqlState("select levels()")).isEqualTo("42501");
   }
+
+  @Test
+  void theNamesInTheFunctionOfAnIndexKeepTheirMeaning() {
+    sql.run(
+        """
+        create function soundex(text) returns text immutable return 'own';
+        create function yes(text, text) returns bool immutable return true;
+        create operator % (leftarg = text, rightarg = text, function = yes);
+        create domain ltree as text; create domain spare as text;
+        create function keyed(a text) returns text language sql immutable
+          as $$ select soundex(a) || (a % a) || a::ltree::text || (a::citext = 'A') $$;
+        create table t (a text); create index on t (keyed(a)); insert into t values ('a')
+        """);
+    for (String each :
+        new String[] {
+          "create extension fuzzystrmatch",
+          "create extension pg_trgm",
+          "create extension ltree",
+          "create domain citext as text",
+          "alter domain spare rename to citext",
+          "alter domain ltree owner to plain"
+        }) {
+      assertThat(sql.sqlState(each)).as(each).isEqualTo("2BP01");
+    }
+    sql.run("create extension citext; create extension hstore");
+  }
 }
