@@ -134,9 +134,10 @@ final class OperatorBinder {
     if (fitting.size() != 1) {
       throw notFound(name.symbol(), types, !fitting.isEmpty(), at);
     }
-    // Unless its schema is named, an untrusted role's operator takes only the calls that no other
-    // operator accepts.
-    if (name.schema().isEmpty() && isAmong(fitting.getFirst(), offered)) {
+    // An untrusted role's operator takes only the calls that no other operator accepts.
+    boolean guarded =
+        at.stored() ? name.schema().isEmpty() : coercion.custom.needsTrust(name.schema());
+    if (guarded && isAmong(fitting.getFirst(), offered)) {
       List<CustomNames.Offered> trusted = Lists.filter(offered, each -> each.isTrustedWith(types));
       if (!isAmong(fitting.getFirst(), trusted)
           && !fitting(name, system, trusted, types, at).isEmpty()) {

@@ -45,10 +45,16 @@ public interface CustomNames {
     return false;
   }
 
+  /// Returns whether a name with this schema, or with none, may take only a trusted object in place
+  /// of a built-in one.
+  default boolean needsTrust(List<String> schema) {
+    return schema.isEmpty();
+  }
+
   /// Checks a function that takes a call which an extension would accept.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 42501 if the name has no schema and the function is an
-  ///   untrusted role's
+  /// @throws io.halcyon.sql.error.SqlError 42501 if the name {@link #needsTrust} and the function
+  ///   is an untrusted role's
   default void requireTrusted(List<String> name, Function function) {}
 
   /// As {@link #requireTrusted(List, Function)}, for a type that makes the call a cast.

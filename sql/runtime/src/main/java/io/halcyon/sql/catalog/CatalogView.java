@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves a session's names against one catalog version and a search path.
@@ -40,7 +39,7 @@ public final class CatalogView implements Catalog {
   // The view whose query contains the relation names; null for a statement's own text.
   private final @Nullable Relation inside;
   private final boolean sealed;
-  private final Predicate<Descriptor> trusted;
+  private final NameTrust trust;
   private final ReferenceListener references;
   private final BooleanSupplier asciiC;
 
@@ -66,7 +65,7 @@ public final class CatalogView implements Catalog {
         virtual,
         null,
         false,
-        object -> !(object instanceof OperatorDescriptor),
+        NameTrust.STORED,
         ReferenceListener.NONE,
         asciiC);
   }
@@ -77,12 +76,12 @@ public final class CatalogView implements Catalog {
       Map<String, Map<String, RelationDescriptor>> virtual,
       @Nullable Relation inside,
       boolean sealed,
-      Predicate<Descriptor> trusted,
+      NameTrust trust,
       ReferenceListener references,
       BooleanSupplier asciiC) {
     this.asciiC = asciiC;
     this.references = references;
-    this.trusted = trusted;
+    this.trust = trust;
     this.snapshot = snapshot;
     this.searchPath = searchPath;
     this.virtual = virtual;
@@ -94,37 +93,30 @@ public final class CatalogView implements Catalog {
   /// implicitly, so `public` adds no overloads: otherwise any role that may create a function there
   /// could change their results.
   public CatalogView sealed() {
-    return new CatalogView(
-        snapshot, searchPath, virtual, inside, true, trusted, references, asciiC);
+    return new CatalogView(snapshot, searchPath, virtual, inside, true, trust, references, asciiC);
   }
 
   /// Returns this resolver with another search path.
   public CatalogView along(List<String> path) {
     return new CatalogView(
-        snapshot, withSystem(path, snapshot), virtual, inside, sealed, trusted, references, asciiC);
+        snapshot, withSystem(path, snapshot), virtual, inside, sealed, trust, references, asciiC);
   }
 
   /// Returns the resolver for a session's statement.
-  ///
-  /// @param objects those that may take an unqualified name from another operator, or from an
-  ///   extension's object
-  public CatalogView trusting(Predicate<Descriptor> objects) {
-    return new CatalogView(
-        snapshot, searchPath, virtual, inside, sealed, objects, references, asciiC);
+  public CatalogView trusting(NameTrust own) {
+    return new CatalogView(snapshot, searchPath, virtual, inside, sealed, own, references, asciiC);
   }
 
   /// Returns the resolver for the query of a view or materialized view. The reader's search path
   /// must not redirect the query to other tables, because the reader's privileges on those are not
   /// checked.
   public CatalogView inside(Relation view) {
-    return new CatalogView(
-        snapshot, searchPath, virtual, view, sealed, trusted, references, asciiC);
+    return new CatalogView(snapshot, searchPath, virtual, view, sealed, trust, references, asciiC);
   }
 
   /// Returns the same resolver with a listener for the names that the binder resolves.
   public CatalogView reportingTo(ReferenceListener listener) {
-    return new CatalogView(
-        snapshot, searchPath, virtual, inside, sealed, trusted, listener, asciiC);
+    return new CatalogView(snapshot, searchPath, virtual, inside, sealed, trust, listener, asciiC);
   }
 
   @Override
@@ -349,20 +341,23 @@ public final class CatalogView implements Catalog {
         : of.domain() == null ? Types.arrayOf(of) : DomainDescriptor.arrayOf(of);
   }
 
-  boolean trusts(Descriptor object) {
-    return trusted.test(object);
+  NameTrust trust() {
+    return trust;
   }
 
   /// Checks a user's object that takes a name from an extension's.
   ///
-  /// @throws SqlError 42501 if the name has no schema and the object is not trusted
+  /// @throws SqlError 42501 unless it is trusted; see {@link NameTrust#appliesTo}
   void requireTrusted(String kind, List<String> name, Descriptor object) {
-    if (name.size() == 1 && !trusts(object)) {
+    if (trust.appliesTo(name.subList(0, name.size() - 1)) && !trust.objects().test(object)) {
       throw new SqlError(
               SqlState.INSUFFICIENT_PRIVILEGE,
               "%s %s belongs to an untrusted role, and would replace an extension's"
                   .formatted(kind, QuotedName.of(name.getLast())))
-          .withHint("Name its schema, or change its owner.");
+          .withHint(
+              name.size() == 1
+                  ? "Name its schema, or change its owner."
+                  : "Change its owner or its schema.");
     }
   }
 
@@ -626,7 +621,7 @@ public final class CatalogView implements Catalog {
 
   /// @param listener see {@link CustomNames#chosen}
   public CustomNames customNames(BiConsumer<CustomObject, Position> listener) {
-    return new CustomResolver(this, true, listener);
+    return new CustomResolver(this, listener);
   }
 
   @Override

@@ -20,10 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Resolves the names of {@link CustomObject}s along a search path.
 ///
-/// @param trustsTypeOwners whether an operator is also trusted with values of its owner's types
 /// @param listener see {@link CustomNames#chosen}
-public record CustomResolver(
-    CatalogView view, boolean trustsTypeOwners, BiConsumer<CustomObject, Position> listener)
+public record CustomResolver(CatalogView view, BiConsumer<CustomObject, Position> listener)
     implements CustomNames {
   /// Returns the operators with a symbol in a schema or, without one, along the search path.
   public static List<OperatorDescriptor> named(
@@ -94,8 +92,11 @@ public record CustomResolver(
             own.negator()),
         function,
         qualified || path.indexOf(catalog.schemaName(own.schema())) < path.indexOf("pg_catalog"),
-        view.trusts(own),
-        trustsTypeOwners ? Lists.filter(own.types(), type -> haveOneOwner(own, type)) : List.of());
+        view.trust().objects().test(own),
+        // The caller of a function may choose the types in its body.
+        view.trust().inBody()
+            ? List.of()
+            : Lists.filter(own.types(), type -> haveOneOwner(own, type)));
   }
 
   private boolean haveOneOwner(OperatorDescriptor operator, int oid) {
@@ -109,6 +110,11 @@ public record CustomResolver(
     return extension != null
         && !view.isCreatedIn(extension, schema.isEmpty() ? view.searchPath() : schema)
         && !Lists.any(types, type -> Extension.has(type) && Extension.of(type) == extension);
+  }
+
+  @Override
+  public boolean needsTrust(List<String> schema) {
+    return view.trust().appliesTo(schema);
   }
 
   @Override

@@ -81,7 +81,7 @@ public final class DmlPrivilegeChecker implements Catalog {
   /// @param session the session whose user is checked and whose audit log records denials
   public DmlPrivilegeChecker(CatalogView catalog, SessionContext session) {
     this.privilegeChecker = PrivilegeChecker.of(catalog.snapshot(), session);
-    this.catalog = catalog.trusting(object -> privilegeChecker.trusts(object, session));
+    this.catalog = catalog.trusting(PrivilegeChecker.nameTrust(catalog.snapshot(), session));
     this.policyRole = privilegeChecker;
     this.session = session;
     this.log = session.services().identity().auditHook();
@@ -542,9 +542,7 @@ public final class DmlPrivilegeChecker implements Catalog {
 
   @Override
   public CustomNames customNames() {
-    // The caller of a function may choose the types in its body.
-    boolean topLevel = session.services().routineScope().runningFunction() == null;
-    return new CustomResolver(catalog, topLevel, this::recordUse);
+    return new CustomResolver(catalog, this::recordUse);
   }
 
   /// The reader of stored SQL needs no privileges on the schemas that it names.

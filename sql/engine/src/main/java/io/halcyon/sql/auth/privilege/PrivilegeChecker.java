@@ -10,6 +10,7 @@ import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.DefaultPrivilege;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.NameTrust;
 import io.halcyon.sql.catalog.OperatorDescriptor;
 import io.halcyon.sql.catalog.PredefinedRole;
 import io.halcyon.sql.catalog.PublicationDescriptor;
@@ -199,14 +200,18 @@ public final class PrivilegeChecker {
     return author.is(Attribute.SUPERUSER) || (!superuser && hasPrivilegesOf(author));
   }
 
-  /// Returns whether an object may take a name from another operator or from an extension's object.
-  /// Plain roles trust their search path. A function's body does not, because its caller chooses
-  /// that path.
-  public boolean trusts(Descriptor object, SessionContext session) {
+  /// Returns what a session's statement trusts. Plain roles trust their search path. A function's
+  /// body does not, because its caller chooses that path.
+  public static NameTrust nameTrust(CatalogSnapshot catalog, SessionContext session) {
     FunctionDescriptor running = session.services().routineScope().runningFunction();
     return running != null
-        ? catalog.customObjects().isTrustedIn(running, object)
-        : !superuser || trusts(catalog.owner(object.id()));
+        ? new NameTrust(object -> catalog.customObjects().isTrustedIn(running, object), true)
+        : new NameTrust(
+            object -> {
+              PrivilegeChecker user = of(catalog, session);
+              return !user.superuser || user.trusts(catalog.owner(object.id()));
+            },
+            false);
   }
 
   /// Returns whether the user may act as a role.

@@ -88,7 +88,7 @@ public final class CatalogEditor {
   }
 
   public CatalogView view() {
-    return transaction.view(session).trusting(object -> privilegeChecker().trusts(object, session));
+    return transaction.view(session).trusting(PrivilegeChecker.nameTrust(snapshot(), session));
   }
 
   public MessageNames names() {

@@ -169,4 +169,45 @@ class ExtensionNamesakesTest {
     }
     sql.run("create extension citext; create extension hstore");
   }
+
+  @Test
+  void aBodyIsNotCapturedThroughTheDefaultSchemaOfExtensions() {
+    sql.run("create schema app authorization plain");
+    for (String schema : new String[] {"public", "app"}) {
+      asPlain(
+          """
+          create domain @.citext as text;
+          create view @.pg_stat_statements as select 1 as own;
+          create function @.soundex(text) returns text return 'own';
+          create function @.yes(text, text) returns bool return true;
+          create operator @.% (leftarg = text, rightarg = text, function = @.yes)
+          """
+              .replace("@", schema));
+    }
+    for (String each :
+        new String[] {
+          "'a'::@.citext",
+          "from @.pg_stat_statements",
+          "@.soundex('a')",
+          "'a'::text operator(@.%) 'b'::text"
+        }) {
+      String create =
+          """
+          create or replace function f() returns void language plpgsql security definer
+            set search_path = '' as $$ begin perform %s; end $$
+          """
+              .formatted(each);
+      sql.run(create.replace("@", "public"));
+      assertThat(sql.sqlState("select f()")).as(each).isEqualTo("42501");
+      sql.run(create.replace("@", "app"));
+      assertThat(sql.sqlState("select f()")).as(each).isNull();
+    }
+    sql.run(
+        """
+        create view v as select 'A'::public.citext = 'a' a, public.soundex('a'),
+          'a'::text operator(public.%) 'b'::text b, own from public.pg_stat_statements;
+        create function reads() returns setof v language sql as 'table v'
+        """);
+    assertThat(sql.run("select * from reads()")).containsExactly("f,own,t,1");
+  }
 }
