@@ -48,8 +48,7 @@ public final class GeneratedColumns {
     return columns == null ? rows : new Batch(rows.size(), columns);
   }
 
-  /// Returns updated rows with their generated columns. As in PostgreSQL, a column keeps its value
-  /// unless the statement assigns it or one that it reads, or a trigger may have.
+  /// Returns updated rows with their generated columns.
   ///
   /// @param assigned the ordinals of the columns that the statement assigns
   public static Batch update(
@@ -60,15 +59,14 @@ public final class GeneratedColumns {
       EvaluationContext context) {
     TableDescriptor table = layout.table();
     Batch rows = after;
+    Set<Integer> computed = withComputed(layout, assigned);
     for (int i = 0; i < table.columns().size(); i++) {
       BoundExpression value = layout.defaults().get(i);
       if (isGenerated(table, i) && value != null) {
-        Set<Integer> causes = new HashSet<>(Set.of(i));
-        BoundTrees.addColumns(value, causes);
         List<Vector> columns = new ArrayList<>(rows.columns());
         columns.set(
             i,
-            Collections.disjoint(causes, assigned) && !hasBeforeUpdateTrigger(table)
+            !computed.contains(i)
                 ? before.columns().get(i)
                 : layout.evaluate(
                     CompiledExpression.of(value, columns.size(), context), after, context));
@@ -76,6 +74,25 @@ public final class GeneratedColumns {
       }
     }
     return rows;
+  }
+
+  /// Returns the ordinals of the assigned columns, and of the generated ones that an update
+  /// computes. As in PostgreSQL, a column keeps its value unless the statement assigns it or one
+  /// that it reads, or a trigger may have.
+  public static Set<Integer> withComputed(TableLayout layout, Set<Integer> assigned) {
+    TableDescriptor table = layout.table();
+    Set<Integer> all = new HashSet<>(assigned);
+    for (int i = 0; i < table.columns().size(); i++) {
+      BoundExpression value = layout.defaults().get(i);
+      if (isGenerated(table, i) && value != null) {
+        Set<Integer> causes = new HashSet<>();
+        BoundTrees.addColumns(value, causes);
+        if (!Collections.disjoint(causes, assigned) || hasBeforeUpdateTrigger(table)) {
+          all.add(i);
+        }
+      }
+    }
+    return all;
   }
 
   private static boolean isGenerated(TableDescriptor table, int ordinal) {

@@ -33,13 +33,15 @@ public final class RowConstraints {
 
   private record Check(CheckDescriptor constraint, CompiledExpression condition) {}
 
-  /// @param columns selects the columns whose domain and `NOT NULL` are checked
+  /// @param columns selects the columns whose `NOT NULL` is checked
+  /// @param withDomain selects the columns whose domain is checked
   /// @param counted selects the `CHECK` constraints
   public RowConstraints(
       TableLayout layout,
       String schema,
       EvaluationContext context,
       Predicate<ColumnDescriptor> columns,
+      Predicate<ColumnDescriptor> withDomain,
       Predicate<CheckDescriptor> counted) {
     this.table = layout.table();
     this.schema = schema;
@@ -50,7 +52,7 @@ public final class RowConstraints {
         .domains()
         .forEach((ordinal, conditions) -> {
           ColumnDescriptor column = table.columns().get(ordinal);
-          if (columns.test(column)) {
+          if (withDomain.test(column)) {
             domains.put(
                 ordinal,
                 new DomainCheck(Objects.requireNonNull(column.sqlType().domain()), conditions));
@@ -68,11 +70,14 @@ public final class RowConstraints {
 
   /// Returns a checker of all constraints, for rows that are written.
   public static RowConstraints all(TableLayout layout, String schema, EvaluationContext context) {
-    return new RowConstraints(layout, schema, context, _ -> true, _ -> true);
+    return new RowConstraints(layout, schema, context, _ -> true, _ -> true, _ -> true);
   }
 
   /// Checks rows that are about to be written.
-  public void require(Batch rows) {
+  ///
+  /// @param kept null if all values are new
+  public void require(Batch rows, @Nullable KeptValues kept) {
+    requireDomains(rows, kept);
     RowViolation violation = firstViolation(rows);
     if (violation == null) {
       return;
@@ -87,6 +92,7 @@ public final class RowConstraints {
 
   /// Checks existing rows during a schema change.
   public void requireOfExisting(Batch rows) {
+    requireDomains(rows, null);
     RowViolation violation = firstViolation(rows);
     if (violation != null) {
       throw error(
@@ -97,13 +103,23 @@ public final class RowConstraints {
     }
   }
 
+  /// Checks the new values of rows against the domains of their columns.
+  ///
+  /// @param kept null if all values are new
+  public void requireDomains(Batch rows, @Nullable KeptValues kept) {
+    domains.forEach((ordinal, check) -> {
+      Batch checked = kept == null ? rows : kept.withNewValue(table, rows, ordinal);
+      if (checked.size() > 0) {
+        layout.require(check, checked.columns().get(ordinal), checked.size(), context);
+      }
+    });
+  }
+
   /// @param name the name of the `CHECK` constraint, or of the column that is NULL
   private record RowViolation(int row, String name, boolean isCheck) {}
 
-  /// Returns the first violation found, or null. A domain violation is thrown instead.
+  /// Returns the first violation found, or null.
   private @Nullable RowViolation firstViolation(Batch rows) {
-    domains.forEach((ordinal, check) ->
-        layout.require(check, rows.columns().get(ordinal), rows.size(), context));
     for (int i = 0; i < table.columns().size(); i++) {
       ColumnDescriptor column = table.columns().get(i);
       Vector values = rows.columns().get(i);

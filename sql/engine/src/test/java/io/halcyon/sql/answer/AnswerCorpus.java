@@ -178,6 +178,7 @@ public final class AnswerCorpus {
           "extension-namesakes",
           "column-types",
           "domain-checks",
+          "domain-assignments",
           "dumped-attributes",
           "function-visibility",
           "browsing");

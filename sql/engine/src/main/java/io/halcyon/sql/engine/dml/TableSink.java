@@ -275,7 +275,8 @@ public final class TableSink implements RowSink {
     TableLayout own = transaction.layout(table.id());
     String schema = transaction.snapshot().schemaName(table.schema());
     return new FailingRow(row ->
-        RowConstraints.all(own, schema, context).require(GeneratedColumns.fill(own, row, context)));
+        RowConstraints.all(own, schema, context)
+            .require(GeneratedColumns.fill(own, row, context), null));
   }
 
   private Batch withDefaults(Batch rows) {

@@ -147,12 +147,17 @@ public record BackfillPlan(TableLayout before, CatalogSnapshot catalog, @Nullabl
             || after().columnById(column).generated() == ColumnDescriptor.Generated.STORED);
   }
 
-  /// Returns whether a column's domain and `NOT NULL` are to be checked.
+  /// Returns whether a column's values are to be checked.
   boolean needsCheck(ColumnDescriptor column) {
     ColumnDescriptor old = oldColumn(column.id());
     return isComputed(column)
         || (column.notNull()
             && (old == null ? rewrite != null || column.missing() == null : !hasNoNulls(old)));
+  }
+
+  /// Returns whether a column has new values, which are to be checked against its domain.
+  boolean needsDomainCheck(ColumnDescriptor column) {
+    return isComputed(column) || (oldColumn(column.id()) == null && needsCheck(column));
   }
 
   /// Returns whether a column's old constraints rule NULL out. `IS NOT NULL` of a row implies that
@@ -218,7 +223,7 @@ public record BackfillPlan(TableLayout before, CatalogSnapshot catalog, @Nullabl
           || (isComputed(column) && column.generated() == ColumnDescriptor.Generated.STORED)) {
         Stream.ofNullable(target.defaults().get(i)).forEach(all::add);
       }
-      if (needsCheck(column)) {
+      if (needsDomainCheck(column)) {
         all.addAll(target.domains().getOrDefault(i, List.of()));
       }
     }

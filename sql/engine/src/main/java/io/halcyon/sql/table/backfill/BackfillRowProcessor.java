@@ -83,7 +83,12 @@ public final class BackfillRowProcessor {
     this.context = context;
     this.constraints =
         new RowConstraints(
-            target, backfill.schema(), context, backfill::needsCheck, backfill::needsCheck);
+            target,
+            backfill.schema(),
+            context,
+            backfill::needsCheck,
+            backfill::needsDomainCheck,
+            backfill::needsCheck);
     this.foreignKeysCheckedByRow = backfill.foreignKeysCheckedByRow();
     List<Integer> built = backfill.indexesToBuild();
     List<IndexDescriptor> complete =

@@ -33,7 +33,7 @@ final class Violations {
     for (int i = 0; i < table.columns().size(); i++) {
       ColumnDescriptor column = table.columns().get(i);
       if (plan.needsCheck(column)) {
-        if (target.domains().containsKey(i)) {
+        if (plan.needsDomainCheck(column) && target.domains().containsKey(i)) {
           return null;
         }
         var value =

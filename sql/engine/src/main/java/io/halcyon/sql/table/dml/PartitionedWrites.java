@@ -5,6 +5,7 @@ import io.halcyon.sql.catalog.TriggerDescriptor.Event;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.table.ColumnMapping;
 import io.halcyon.sql.table.GeneratedColumns;
+import io.halcyon.sql.table.KeptValues;
 import io.halcyon.sql.table.PartitionRouter;
 import io.halcyon.sql.table.PartitionRouter.Slice;
 import io.halcyon.sql.table.RowOrderRestorer;
@@ -117,7 +118,7 @@ record PartitionedWrites(TableModifier tableModifier, TableDescriptor table) {
       Batch was = select(old, staying);
       Batch is = select(newRows, staying);
       rowCheck.accept(slice.mapping().toTable(is));
-      writer().updateWithoutTriggers(leaf, was, is);
+      writer().updateWithoutTriggers(leaf, was, is, assigned);
       triggers().scheduleAfterRows(leaf, Event.UPDATE, assigned, was, is);
       all.add(slice.mapping().toTable(is), row -> slice.places()[wanted.place(staying[row])]);
     }
@@ -125,6 +126,12 @@ record PartitionedWrites(TableModifier tableModifier, TableDescriptor table) {
       int[] moving = leaving.stream().toArray();
       Batch rows = slice.mapping().toTable(select(newRows, moving));
       Batch was = select(old, moving);
+      Set<Integer> changed =
+          GeneratedColumns.withComputed(tableModifier.layout(leaf.id()), assigned);
+      tableModifier
+          .writer(leaf)
+          .constraints()
+          .requireDomains(select(newRows, moving), new KeptValues(was, changed));
       for (Slice target : router().route(table, rows, false, tableModifier.context())) {
         Batch moved =
             move(
@@ -165,9 +172,10 @@ record PartitionedWrites(TableModifier tableModifier, TableDescriptor table) {
     triggers().scheduleAfterRows(source, Event.DELETE, Set.of(), old, null);
     Batch inserted =
         writer()
-            .insert(
+            .insertIntoLeaf(
                 target.leaf(),
                 rows,
+                true,
                 proposed -> rowCheck.accept(target.mapping().toTable(proposed)));
     tableModifier.referentialActions().schedule(source, old, null);
     for (TableDescriptor ancestor : router().trees().ancestors(source)) {

@@ -12,6 +12,7 @@ import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.table.GeneratedColumns;
+import io.halcyon.sql.table.KeptValues;
 import io.halcyon.sql.table.PartitionRouter;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.scan.MovedRows;
@@ -69,11 +70,18 @@ public final class RowWriter {
     if (table.partitioned()) {
       return new PartitionedWrites(tableModifier, table).insert(rows, rowCheck);
     }
+    return insertIntoLeaf(table, rows, false, rowCheck);
+  }
+
+  /// @param moving whether the rows come from another partition, which has checked their domains
+  Batch insertIntoLeaf(
+      TableDescriptor table, Batch rows, boolean moving, Consumer<Batch> rowCheck) {
     List<Batch> done = new ArrayList<>();
     for (Batch batch : writeBatches(table, rows, Event.INSERT)) {
       Batch proposed = propose(table, batch);
       rowCheck.accept(proposed);
-      insertProposed(table, proposed);
+      // A trigger skips all rows of a batch that moves, or none.
+      insertProposed(table, proposed, moving ? new KeptValues(batch, Set.of()) : null);
       done.add(proposed);
     }
     return concat(table, done);
@@ -118,7 +126,11 @@ public final class RowWriter {
 
   /// Inserts rows that {@link #propose} returned.
   public void insertProposed(TableDescriptor table, Batch rows) {
-    insertWithoutTriggers(table, rows);
+    insertProposed(table, rows, null);
+  }
+
+  private void insertProposed(TableDescriptor table, Batch rows, @Nullable KeptValues kept) {
+    insertWithoutTriggers(table, rows, kept);
     triggers.scheduleAfterRows(table, Event.INSERT, Set.of(), null, rows);
   }
 
@@ -151,7 +163,7 @@ public final class RowWriter {
               assigned,
               tableModifier.context());
       rowCheck.accept(newValue);
-      updateWithoutTriggers(table, old, newValue);
+      updateWithoutTriggers(table, old, newValue, assigned);
       triggers.scheduleAfterRows(table, Event.UPDATE, assigned, old, newValue);
       done.add(new WrittenRows(wanted.places(), newValue));
     }
@@ -215,6 +227,10 @@ public final class RowWriter {
 
   /// Inserts rows that have all columns of the table.
   public void insertWithoutTriggers(TableDescriptor table, Batch rows) {
+    insertWithoutTriggers(table, rows, null);
+  }
+
+  private void insertWithoutTriggers(TableDescriptor table, Batch rows, @Nullable KeptValues kept) {
     if (rows.size() > 0) {
       tableModifier.tables().router().requireAccepted(table, rows, tableModifier.context());
       InvalidConstraints.requireNoNewKey(tableModifier, table, null, rows);
@@ -223,7 +239,7 @@ public final class RowWriter {
           .prefetches()
           .withParents(
               () -> foreignKeys.parentRows(table, rows),
-              () -> tableModifier.writer(table).insert(rows));
+              () -> tableModifier.writer(table).insert(rows, kept));
       tableModifier.changes().onRows(tableModifier.layout(table.id()), null, rows);
       moved.onKeysTaken(table, () -> tableModifier.layout(table.id()).primaryKeys(rows));
       count(table, Counter.INSERTED, rows);
@@ -233,13 +249,19 @@ public final class RowWriter {
   }
 
   /// @param before the old rows, with their stored values
-  void updateWithoutTriggers(TableDescriptor table, Batch before, Batch after) {
+  void updateWithoutTriggers(
+      TableDescriptor table, Batch before, Batch after, Set<Integer> assigned) {
     if (before.size() > 0) {
       tableModifier.requireReplicaIdentity(table, false);
       tableModifier.tables().router().requireAccepted(table, after, tableModifier.context());
       InvalidConstraints.requireNoNewKey(tableModifier, table, before, after);
       tableModifier.beforeWrite(table, before);
-      tableModifier.writer(table).update(before, after, () -> onChecked(table, before, after));
+      TableWriter writer = tableModifier.writer(table);
+      writer.update(
+          before,
+          after,
+          GeneratedColumns.withComputed(writer.layout(), assigned),
+          () -> onChecked(table, before, after));
       tableModifier.changes().onRows(tableModifier.layout(table.id()), before, after);
       count(table, Counter.UPDATED, before);
       tableModifier.exclusions().onRowsWritten(table, before, after);
@@ -322,7 +344,7 @@ public final class RowWriter {
   /// Checks rows against the table's domain, `NOT NULL`, `CHECK` and partition constraints.
   public void requireValid(TableDescriptor table, Batch rows) {
     if (rows.size() > 0) {
-      tableModifier.writer(table).check(rows);
+      tableModifier.writer(table).constraints().require(rows, null);
       tableModifier.tables().router().requireAccepted(table, rows, tableModifier.context());
     }
   }

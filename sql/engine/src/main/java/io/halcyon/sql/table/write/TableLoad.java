@@ -62,7 +62,7 @@ public final class TableLoad implements AutoCloseable {
   ///
   /// @throws io.halcyon.sql.error.SqlError if a row violates a constraint
   public void insert(Batch rows) {
-    writer.insert(rows);
+    writer.insert(rows, null);
   }
 
   /// Waits until everything is written.

@@ -14,6 +14,7 @@ import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.index.IndexLayout;
 import io.halcyon.sql.table.Centroids;
+import io.halcyon.sql.table.KeptValues;
 import io.halcyon.sql.table.KeyText;
 import io.halcyon.sql.table.RowConstraints;
 import io.halcyon.sql.table.TableLayout;
@@ -110,9 +111,10 @@ public final class TableWriter {
 
   /// Inserts rows.
   ///
+  /// @param kept null unless the rows come from another partition
   /// @throws SqlError if a row violates a constraint; some rows may already have been buffered
-  public void insert(Batch rows) {
-    check(rows);
+  public void insert(Batch rows, @Nullable KeptValues kept) {
+    constraints.require(rows, kept);
     List<Keys> keys = keys(rows, false);
     claimKeys(keys, rows, null);
     put(keys, rows);
@@ -202,10 +204,11 @@ public final class TableWriter {
   /// Updates rows.
   ///
   /// @param before the old rows, with their stored values
+  /// @param assigned the ordinals of the columns that are assigned or computed again
   /// @param checked runs after the new rows have passed their row constraints, and before anything
   ///   is written
-  public void update(Batch before, Batch after, Runnable checked) {
-    check(after);
+  public void update(Batch before, Batch after, Set<Integer> assigned, Runnable checked) {
+    constraints.require(after, new KeptValues(before, assigned));
     checked.run();
     List<Keys> old = keys(before, true);
     List<Keys> current = keys(after, false);
@@ -574,8 +577,7 @@ public final class TableWriter {
         .withDetail("Key " + KeyText.of(names, types, shown, context) + " already exists.");
   }
 
-  /// Checks rows against the table's domain, `NOT NULL` and `CHECK` constraints.
-  public void check(Batch rows) {
-    constraints.require(rows);
+  public RowConstraints constraints() {
+    return constraints;
   }
 }
