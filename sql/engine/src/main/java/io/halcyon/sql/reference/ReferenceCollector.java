@@ -274,6 +274,11 @@ final class ReferenceCollector implements ExplicitForms.Source {
   }
 
   @Override
+  public boolean needsLiteralValues() {
+    return true;
+  }
+
+  @Override
   public boolean takesObjectName(SqlType type, String name, Position at) {
     SqlType element = type.isArray() ? Types.elementOf(type) : type;
     if (!at.stored() || !Types.namesObjects(element) || SearchObjects.kindOf(element) != null) {

@@ -277,7 +277,7 @@ final class Coercion {
   private boolean callsAtInput(SqlType type, BoundExpression.Constant literal) {
     return type.isContainer()
         && !literal.at().stored()
-        && references.equals(ReferenceListener.NONE)
+        && !references.needsLiteralValues()
         && Lists.any(
             type.withMembers(),
             member -> !UserCalls.in(RowExpressions.conditions(member, catalog, session)).isEmpty());

@@ -5,6 +5,7 @@ import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
@@ -17,7 +18,7 @@ final class ColumnTypes {
   static SqlType of(TypeName name, Catalog catalog) {
     List<String> parts = name.name().parts();
     List<String> owner = parts.subList(0, parts.size() - 1);
-    for (OutputColumn column : columns(owner, catalog)) {
+    for (OutputColumn column : columns(owner, name.at(), catalog)) {
       if (column.name().equals(parts.getLast())) {
         return column.type();
       }
@@ -28,13 +29,15 @@ final class ColumnTypes {
             .formatted(parts.getLast(), owner.getLast()));
   }
 
-  private static List<OutputColumn> columns(List<String> name, Catalog catalog) {
+  private static List<OutputColumn> columns(List<String> name, Position at, Catalog catalog) {
     RelationDescriptor relation = catalog.relation(name);
     if (relation != null) {
+      catalog.references().relation(relation, at);
       return relation.outputs();
     }
     SqlType type = catalog.type(name);
     if (type != null && type.isComposite() && type.domain() == null) {
+      catalog.references().type(type, at);
       return OutputColumn.fieldsOf(type);
     }
     throw name.size() == 2 && !catalog.hasSchema(name.getFirst())

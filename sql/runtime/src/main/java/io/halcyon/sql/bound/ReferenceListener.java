@@ -66,6 +66,11 @@ public interface ReferenceListener {
   /// Called for a string literal, with the constant that it is parsed as.
   default void literal(String written, BoundExpression.Constant meant) {}
 
+  /// Returns whether the binder must parse every {@link #literal}, and leave none to execution.
+  default boolean needsLiteralValues() {
+    return false;
+  }
+
   /// Offers a literal of `regclass` or a similar type, whose value depends on the session.
   ///
   /// @return whether the binder shall leave it unresolved

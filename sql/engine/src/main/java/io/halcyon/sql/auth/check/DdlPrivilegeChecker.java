@@ -146,7 +146,7 @@ public final class DdlPrivilegeChecker {
   }
 
   /// Returns the id of an object's schema, or 0 if it has none.
-  private static int schemaOf(Descriptor object) {
+  static int schemaOf(Descriptor object) {
     return switch (object) {
       case Relation relation -> relation.schema();
       case UserDefinedType type -> type.schema();

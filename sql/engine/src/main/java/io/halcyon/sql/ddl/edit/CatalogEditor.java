@@ -2,6 +2,7 @@ package io.halcyon.sql.ddl.edit;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.auth.check.SchemaUsageChecker;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
@@ -88,7 +89,10 @@ public final class CatalogEditor {
   }
 
   public CatalogView view() {
-    return transaction.view(session).trusting(PrivilegeChecker.nameTrust(snapshot(), session));
+    return transaction
+        .view(session)
+        .trusting(PrivilegeChecker.nameTrust(snapshot(), session))
+        .reportingTo(new SchemaUsageChecker(snapshot(), this::privilegeChecker));
   }
 
   public MessageNames names() {
