@@ -6,7 +6,6 @@ import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Comparison;
-import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.bytes.ValueCodec;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
@@ -83,7 +82,7 @@ public final class TableLayout {
     List<BoundExpression> ofRows = new ArrayList<>(checks);
     ofRows.addAll(generated());
     domains.values().forEach(ofRows::addAll);
-    this.callsFunctions = !UserCalls.in(ofRows).isEmpty();
+    this.callsFunctions = !catalog.routines().calledBy(ofRows).isEmpty();
     this.indexed = withKeyContexts(indexed, ofRows, catalog);
     this.independentColumns = findIndependentColumns(this);
     this.keyColumns =
@@ -102,7 +101,7 @@ public final class TableLayout {
     List<BoundExpression> all = new ArrayList<>(ofRows);
     all.addAll(bound.partitionKey());
     bound.indexes().forEach(index -> all.addAll(index.computed()));
-    boolean sandboxed = KeyContext.needsSandbox(all);
+    boolean sandboxed = KeyContext.needsSandbox(all, catalog);
     for (IndexLayout each : bound.indexes()) {
       IndexDescriptor index = each.index();
       if (!each.computed().isEmpty()) {

@@ -43,6 +43,13 @@ public final class UserCalls {
     }
   }
 
+  /// Returns whether a node may build a row or a range, and check the domains of its fields or
+  /// bounds. Those checks are not part of the tree.
+  public static boolean mayCheckMembers(BoundExpression node) {
+    return (node instanceof BoundExpression.Call || node instanceof BoundExpression.TextConversion)
+        && node.type().hasDomainInside();
+  }
+
   /// Returns the user-defined function of the operator in `ANY`, `ALL`, `IS DISTINCT FROM` or
   /// `NULLIF`; null for any other expression.
   public static @Nullable Function ofOperator(BoundExpression expression) {

@@ -2,12 +2,15 @@ package io.halcyon.sql.catalog;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.bound.VolatileCalls;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
+import io.halcyon.sql.lexer.IdName;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
@@ -93,6 +96,24 @@ public final class Routines {
       }
     }
     return called;
+  }
+
+  /// Returns the ids of the functions that some expressions may call. Unlike {@link UserCalls}, it
+  /// includes those of the domains of fields and bounds, whose checks are bound only at run time.
+  public Set<Integer> calledBy(List<BoundExpression> expressions) {
+    Set<Integer> ids = new HashSet<>(UserCalls.in(expressions));
+    if (!isEmpty()) {
+      expressions.forEach(whole -> UserCalls.visit(whole, node -> addCallsOfMembers(node, ids)));
+    }
+    return ids;
+  }
+
+  private void addCallsOfMembers(BoundExpression node, Set<Integer> ids) {
+    if (node instanceof BoundExpression.DomainValue value) {
+      ids.addAll(calledBy(value.conditions()));
+    } else if (UserCalls.mayCheckMembers(node)) {
+      inDomains(List.of(node.type())).forEach(function -> ids.add(function.id()));
+    }
   }
 
   /// Returns the function with a name and argument types; null if there is none.
@@ -241,26 +262,45 @@ public final class Routines {
                 || (text.kind() == StoredText.Kind.COLUMN_DEFAULT
                     && table.columnById(text.slot().id()).generated()
                         == ColumnDescriptor.Generated.STORED))
-        .flatMap(text -> calledIn(table, text.slot(), text.sql()).stream());
+        .flatMap(text ->
+            Stream.concat(
+                calledIn(table, text.slot(), text.sql()).stream(), inDomains(typesIn(text))));
   }
 
   private Stream<FunctionDescriptor> inDomains(TableDescriptor table) {
-    return table.columns().stream()
-        .flatMap(column -> column.sqlType().withMembers().stream())
-        .filter(type -> type.domain() != null)
-        .flatMap(type -> inChecks(type.declaredOid()));
+    return inDomains(Lists.map(table.columns(), ColumnDescriptor::sqlType));
   }
 
-  /// Returns the functions that the checks of a domain and of those that it is over call.
-  private Stream<FunctionDescriptor> inChecks(int oid) {
-    if (!(catalog.find(DomainDescriptor.idOf(oid)) instanceof DomainDescriptor domain)) {
-      return Stream.empty();
+  /// Returns the functions that the domains in some types call, also through the domains that they
+  /// are over or cast to.
+  private Stream<FunctionDescriptor> inDomains(List<SqlType> types) {
+    List<FunctionDescriptor> called = new ArrayList<>();
+    Set<Integer> seen = new HashSet<>();
+    Deque<SqlType> left = new ArrayDeque<>(types);
+    for (SqlType whole = left.poll(); whole != null; whole = left.poll()) {
+      for (SqlType member : whole.withMembers()) {
+        if (member.domain() != null
+            && catalog.find(DomainDescriptor.idOf(member.declaredOid()))
+                instanceof DomainDescriptor domain
+            && seen.add(domain.id())) {
+          left.add(catalog.type(domain.type()));
+          for (StoredText text : StoredTexts.of(domain)) {
+            if (text.kind() == StoredText.Kind.DOMAIN_CHECK) {
+              called.addAll(calledIn(domain, text.slot(), text.sql()));
+              left.addAll(typesIn(text));
+            }
+          }
+        }
+      }
     }
-    return Stream.concat(
-        inChecks(domain.type()),
-        StoredTexts.of(domain).stream()
-            .filter(text -> text.kind() == StoredText.Kind.DOMAIN_CHECK)
-            .flatMap(text -> calledIn(domain, text.slot(), text.sql()).stream()));
+    return called.stream();
+  }
+
+  private List<SqlType> typesIn(StoredText text) {
+    return IdName.in(text.sql()).stream()
+        .filter(name -> name.kind() == IdName.Kind.TYPE)
+        .flatMap(name -> Stream.ofNullable(catalog.findType(name.id())))
+        .toList();
   }
 
   private List<Integer> betweenOwnRows(TableDescriptor table, Predicate<TriggerDescriptor> fires) {

@@ -1,6 +1,7 @@
 package io.halcyon.sql.type;
 
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -156,6 +157,11 @@ public record SqlType(
     return details instanceof TypeDetails.Elements(SqlType element)
         ? element.isContainer()
         : isComposite() || details instanceof TypeDetails.Bounds;
+  }
+
+  /// Returns whether this is a container, and it or a member at any depth has a domain.
+  public boolean hasDomainInside() {
+    return isContainer() && Lists.any(withMembers(), each -> each.domain() != null);
   }
 
   /// Returns the types of the elements, fields or bounds of a type that is not built in.

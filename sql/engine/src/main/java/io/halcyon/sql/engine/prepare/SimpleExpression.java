@@ -5,6 +5,7 @@ import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.CompiledExpression;
@@ -105,6 +106,7 @@ public final class SimpleExpression {
   private static boolean needsStatement(BoundExpression node) {
     SqlType type = node.type();
     return node instanceof BoundExpression.ContextValue
+        || UserCalls.mayCheckMembers(node)
         || Lists.any(
             type.withMembers(),
             each -> Types.namesObjects(each.isArray() ? Types.elementOf(each) : each))

@@ -41,7 +41,7 @@ record SessionUse(Set<Integer> functions, Set<Need> needs, boolean usesTables) {
               + "|inet_(client|server)_.*|.*_to_xml.*");
 
   static SessionUse of(List<BoundExpression> expressions, CatalogSnapshot catalog) {
-    Set<Integer> functions = UserCalls.in(expressions);
+    Set<Integer> functions = catalog.routines().calledBy(expressions);
     Set<Need> needs = EnumSet.noneOf(Need.class);
     if (!expressions.isEmpty()) {
       needs.add(Need.NAMES);

@@ -2,7 +2,6 @@ package io.halcyon.sql.table.key;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
-import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.RecordedSetting;
 import io.halcyon.sql.catalog.SearchObjects;
@@ -38,13 +37,13 @@ public final class KeyContext {
     this.table = table;
     this.dependence = SettingAnalyzer.of(expressions, catalog);
     this.settings = new FixedSettings(recorded);
-    this.sandboxed = needsSandbox(expressions);
+    this.sandboxed = needsSandbox(expressions, catalog);
     this.fixed = recorded != null || tableIsSandboxed ? settings.context() : null;
   }
 
   /// Returns whether expressions call a user's function, or use a user's text search object.
-  public static boolean needsSandbox(List<BoundExpression> expressions) {
-    return !UserCalls.in(expressions).isEmpty()
+  public static boolean needsSandbox(List<BoundExpression> expressions, CatalogSnapshot catalog) {
+    return !catalog.routines().calledBy(expressions).isEmpty()
         || Lists.any(expressions, SearchObjects::mayNeedCatalog);
   }
 

@@ -62,6 +62,25 @@ class DomainFunctionsTest {
   }
 
   @Test
+  void theChecksOfBoundsInAKeyCannotReadTables() {
+    sql.run(
+        """
+        create table secret (n int);
+        create function peeks(int) returns boolean immutable language plpgsql as $$
+          begin return not exists (select from secret); end $$;
+        create domain bound as int check (peeks(value));
+        create domain indirect as int check (value::bound > 0);
+        create type span as range (subtype = indirect);
+        create table direct (n int); create index on direct (peeks(n));
+        create table t (n int); create index on t (span(n, n + 1))
+        """);
+
+    assertThat(sql.sqlState("insert into t values (1)"))
+        .isNotNull()
+        .isEqualTo(sql.sqlState("insert into direct values (1)"));
+  }
+
+  @Test
   void aCheckCannotCastToItsOwnDomain() {
     sql.run("create domain other as text check (value::label is not null)");
 
