@@ -179,6 +179,7 @@ public final class AnswerCorpus {
           "column-types",
           "domain-checks",
           "domain-assignments",
+          "domain-members",
           "schema-usage",
           "dumped-attributes",
           "function-visibility",

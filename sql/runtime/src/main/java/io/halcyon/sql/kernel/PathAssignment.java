@@ -8,6 +8,7 @@ import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Replaces the part of a value that a path of fields and subscripts leads to, as in `SET
@@ -20,11 +21,18 @@ public final class PathAssignment {
   private static final int FIRST_STEP = 2;
 
   private final @Nullable Object[] arguments;
-  private final SessionContext session;
+  private final BiFunction<TypeDetails.Field, @Nullable Object, @Nullable Object> toField;
 
-  public PathAssignment(@Nullable Object[] arguments, SessionContext session) {
+  PathAssignment(@Nullable Object[] arguments, SessionContext session) {
+    this(arguments, (field, value) -> FieldCoercion.get().toField(field, value, session));
+  }
+
+  /// @param toField applies a field's modifier to its new value, and checks its domain
+  public PathAssignment(
+      @Nullable Object[] arguments,
+      BiFunction<TypeDetails.Field, @Nullable Object, @Nullable Object> toField) {
     this.arguments = arguments;
-    this.session = session;
+    this.toField = toField;
   }
 
   public @Nullable Object applyTo(SqlType type) {
@@ -56,8 +64,7 @@ public final class PathAssignment {
     if (row != null) {
       System.arraycopy(row.values(), 0, values, 0, Math.min(values.length, row.values().length));
     }
-    values[index] =
-        FieldCoercion.get().toField(field, replaced(field.type(), values[index], next), session);
+    values[index] = toField.apply(field, replaced(field.type(), values[index], next));
     return Row.of(type, values);
   }
 

@@ -8,6 +8,7 @@ import io.halcyon.sql.function.Coercibility;
 import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
@@ -40,13 +41,32 @@ record PlpgsqlConversions(PlpgsqlSqlExecutor sqlExecutor) {
       value =
           isAssignable(given.type(), plain)
               ? cast(given, plain)
-              : session().parse(plain, TextFormats.write(given.type(), value, session().context()));
+              : parse(plain, TextFormats.write(given.type(), value, session().context()));
     }
     if (value != null && modifier >= 0) {
       value = fitted(plain, modifier, value);
     }
     boolean checked = type.domain() == null || given.type().declaredOid() == type.declaredOid();
     return checked ? value : cast(new TypedValue(plain, value), type);
+  }
+
+  /// Parses a value. The checks of the domains in it may call functions, which takes a statement.
+  @Nullable Object parse(SqlType type, String text) {
+    if (!type.hasDomainInside() || type.equals(Types.RECORD)) {
+      return session().parse(type, text);
+    }
+    // Not `text`, whose user-defined casts would replace the type's input.
+    return cast(new TypedValue(Types.VARCHAR, text), type);
+  }
+
+  /// Applies a field's modifier to a value of its base type, and checks its domain.
+  @Nullable Object toField(TypeDetails.Field field, @Nullable Object value) {
+    return converted(
+        new TypedValue(field.type().declaredAs(null), value), field.type(), field.modifier());
+  }
+
+  void requireOfDomain(SqlType type, @Nullable Object value) {
+    var _ = cast(new TypedValue(type.declaredAs(null), value), type);
   }
 
   boolean isAssignable(SqlType from, SqlType to) {

@@ -288,7 +288,9 @@ public final class PlpgsqlInterpreter {
     sqlExecutor.assign(
         target,
         new TypedValue(
-            outer, new PathAssignment(arguments.toArray(), session.context()).applyTo(outer)));
+            outer,
+            new PathAssignment(arguments.toArray(), new PlpgsqlConversions(sqlExecutor)::toField)
+                .applyTo(outer)));
   }
 
   private TypedValue diagnostic(Step.Diagnostics.Item item) {

@@ -434,7 +434,9 @@ public final class PlpgsqlSqlExecutor {
   private void assignFields(Variables.Composite target, SqlType type, @Nullable Object value) {
     if (value instanceof String text && target.fixed && target.named.isComposite()) {
       assignFields(
-          target, target.type(), TextFormats.read(target.type(), -1, text, session.context()));
+          target,
+          target.type(),
+          new PlpgsqlConversions(this).parse(target.type().declaredAs(null), text));
       return;
     }
     if (value != null && !(value instanceof Row)) {
@@ -442,7 +444,7 @@ public final class PlpgsqlSqlExecutor {
           SqlState.DATATYPE_MISMATCH, "cannot assign non-composite value to a record variable");
     }
     if (!(value instanceof Row row)) {
-      target.requireAccepts(null, session::context);
+      target.requireAccepts(null, new PlpgsqlConversions(this));
       variables.setNull(target);
       return;
     }
@@ -472,7 +474,7 @@ public final class PlpgsqlSqlExecutor {
       // A record has just taken the types of these columns.
       values[i] = target.fixed ? converted(given, field.type(), field.modifier()) : given.value();
     }
-    target.requireAccepts(values, session::context);
+    target.requireAccepts(values, new PlpgsqlConversions(this));
     for (int i = 0; i < values.length; i++) {
       variables.set(fields.get(i), values[i]);
     }
@@ -492,7 +494,7 @@ public final class PlpgsqlSqlExecutor {
               .formatted(column.name()));
     }
     Object next = converted(value, column.type(), column.modifier());
-    target.requireRowAccepts(next, session::context);
+    target.requireRowAccepts(next, new PlpgsqlConversions(this));
     variables.set(target, next);
   }
 

@@ -5,9 +5,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
-import io.halcyon.sql.context.FieldCoercion;
 import io.halcyon.sql.context.RoutineScope;
-import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.MemoryBudget;
@@ -74,13 +72,13 @@ public final class Variables implements VariableResolver {
 
     /// Requires that the row of which this is a field, if any, would satisfy its domain with a new
     /// value.
-    void requireRowAccepts(@Nullable Object next, Supplier<SessionContext> session) {
+    void requireRowAccepts(@Nullable Object next, PlpgsqlConversions conversions) {
       if (owner != null && owner.hasDomain()) {
         owner.requireAccepts(
             Objects.requireNonNull(owner.fields).stream()
                 .map(field -> field == this ? next : field.value)
                 .toArray(),
-            session);
+            conversions);
       }
     }
   }
@@ -152,10 +150,9 @@ public final class Variables implements VariableResolver {
     /// Requires that new fields would satisfy the variable's domain, if it has one.
     ///
     /// @param values null for a NULL row
-    void requireAccepts(@Nullable Object @Nullable [] values, Supplier<SessionContext> session) {
+    void requireAccepts(@Nullable Object @Nullable [] values, PlpgsqlConversions conversions) {
       if (hasDomain()) {
-        FieldCoercion.get()
-            .requireDomain(named, values == null ? null : Row.of(named, values), session.get());
+        conversions.requireOfDomain(named, values == null ? null : Row.of(named, values));
       }
     }
 
