@@ -136,6 +136,9 @@ public final class Materializer {
     List<ColumnDescriptor> stored = new ArrayList<>();
     for (OutputColumn column : columns) {
       SqlType single = column.type().isArray() ? Types.elementOf(column.type()) : column.type();
+      if (!single.equals(Types.UNKNOWN)) {
+        ColumnRules.requireNoPseudoType(single, names.get(stored.size()));
+      }
       if (single.isComposite()) {
         // The type of a whole row lacks the numbers of its fields.
         SqlType known = editor.snapshot().findType(single.oid());
