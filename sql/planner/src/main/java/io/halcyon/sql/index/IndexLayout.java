@@ -2,6 +2,7 @@ package io.halcyon.sql.index;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Comparison;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
@@ -30,6 +31,25 @@ public record IndexLayout(
   /// Returns its expressions and its predicate.
   public List<BoundExpression> computed() {
     return Stream.concat(expressions.stream(), Stream.ofNullable(predicate)).toList();
+  }
+
+  /// Returns the layout that finds the entries of stored rows. A domain may since have come to
+  /// reject a value in a key, which must not keep the row from being deleted.
+  public IndexLayout withoutDomainChecks() {
+    return Lists.any(computed(), each -> BoundTrees.has(each, BoundExpression.DomainValue.class))
+        ? new IndexLayout(
+            entries,
+            Lists.map(expressions, IndexLayout::unchecked),
+            predicate == null ? null : unchecked(predicate))
+        : this;
+  }
+
+  private static BoundExpression unchecked(BoundExpression expression) {
+    BoundExpression node = BoundTrees.replaceChildren(expression, IndexLayout::unchecked);
+    return node
+            instanceof BoundExpression.DomainValue(var at, var type, int modifier, var operand, _)
+        ? new BoundExpression.Relabel(at, type, modifier, operand)
+        : node;
   }
 
   /// Returns all index parts as expressions, including plain columns.

@@ -49,6 +49,8 @@ public final class TableWriter {
 
   private final RowConstraints constraints;
   private final List<Entries> indexes = new ArrayList<>();
+  // The same indexes, as they find the entries to remove.
+  private final List<Entries> ofStoredRows = new ArrayList<>();
   private final List<TermEntries> inverted = new ArrayList<>();
   private final Map<VectorIndex, Centroids> centroids = new HashMap<>();
 
@@ -84,25 +86,30 @@ public final class TableWriter {
     this.schema = schema;
     this.context = context;
 
-    int width = layout.table().columns().size();
     this.constraints = RowConstraints.all(layout, schema, context);
     for (IndexLayout index : layout.indexes()) {
       EvaluationContext keyContext = layout.keyContext(index.index().number(), context);
-      boolean vector = index.index().vector() != null;
-      if (index.index().inverted() && !vector) {
+      if (index.index().inverted() && index.index().vector() == null) {
         inverted.add(new TermEntries(index, keyContext));
         continue;
       }
-      BoundExpression predicate = index.predicate();
-      indexes.add(
-          new Entries(
-              index.entries(),
-              Lists.map(
-                  vector ? index.subjects() : index.expressions(),
-                  each -> CompiledExpression.of(each, width, keyContext)),
-              predicate == null ? null : CompiledExpression.of(predicate, width, keyContext),
-              keyContext));
+      Entries entries = compile(index, keyContext);
+      IndexLayout unchecked = index.withoutDomainChecks();
+      indexes.add(entries);
+      ofStoredRows.add(unchecked.equals(index) ? entries : compile(unchecked, keyContext));
     }
+  }
+
+  private static Entries compile(IndexLayout index, EvaluationContext keyContext) {
+    int width = index.entries().table().columns().size();
+    BoundExpression predicate = index.predicate();
+    return new Entries(
+        index.entries(),
+        Lists.map(
+            index.index().vector() != null ? index.subjects() : index.expressions(),
+            each -> CompiledExpression.of(each, width, keyContext)),
+        predicate == null ? null : CompiledExpression.of(predicate, width, keyContext),
+        keyContext);
   }
 
   public TableLayout layout() {
@@ -360,7 +367,7 @@ public final class TableWriter {
 
   private List<Keys> keys(Batch rows, boolean removing) {
     List<Keys> keys = new ArrayList<>(indexes.size());
-    for (Entries entries : indexes) {
+    for (Entries entries : removing ? ofStoredRows : indexes) {
       if (deferredUnique != null && isDeferrable(entries)) {
         // New keys are assigned after the old entries have been deleted.
         keys.add(

@@ -27,6 +27,8 @@ final class TermEntries {
   private final List<CompiledExpression> parts;
   private final @Nullable CompiledExpression predicate;
   private final EvaluationContext context;
+  // Computes the entries of stored rows.
+  private final TermEntries stored;
 
   /// A row with the values of the index's parts. `values` is empty if a partial index excludes the
   /// row.
@@ -39,6 +41,8 @@ final class TermEntries {
     this.parts = Lists.map(index.subjects(), each -> CompiledExpression.of(each, width));
     this.predicate = condition == null ? null : CompiledExpression.of(condition, width);
     this.context = context;
+    IndexLayout unchecked = index.withoutDomainChecks();
+    this.stored = unchecked.equals(index) ? this : new TermEntries(unchecked, context);
   }
 
   EntryLayout layout() {
@@ -60,12 +64,12 @@ final class TermEntries {
   }
 
   void delete(Batch rows, EntryWrites writes) {
-    forEachKey(rows, (key, _) -> writes.writeDerived(key, null));
+    stored.forEachKey(rows, (key, _) -> writes.writeDerived(key, null));
   }
 
   /// Writes only the entries that differ.
   void update(Batch before, Batch after, EntryWrites writes) {
-    List<Indexed> old = indexed(before);
+    List<Indexed> old = stored.indexed(before);
     List<Indexed> current = indexed(after);
     // All deletions come first, because a row may take another row's old primary key.
     onlyOf(old, current, key -> writes.writeDerived(key, null));
