@@ -128,7 +128,7 @@ public final class RoutineSession implements RoutineHost {
   public SessionContext context(@Nullable VariableResolver variables) {
     ParsedSettings parsed = settings.parsed();
     return new SessionContext(
-        new StatementSettings(settings, parsed, settings.callers()),
+        new StatementSettings(settings, parsed, settings.frame()),
         transaction.times().current(),
         parsed.securityContext().user(),
         identity.database(),

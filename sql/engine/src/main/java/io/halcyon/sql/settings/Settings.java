@@ -38,8 +38,7 @@ public final class Settings {
 
   private final String user;
   // Overrides the session's security context while a function runs as another user.
-  private @Nullable SecurityContext securityContextOverride;
-  private List<SecurityContext> callers = List.of();
+  private @Nullable RoleFrame frame;
   private Predicate<SecurityContext> superuser = _ -> false;
   private final Map<String, String> initial = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   // The current values. Transactions copy this map, so it contains an ignored setting only once
@@ -284,7 +283,7 @@ public final class Settings {
   }
 
   private SecurityContext securityContext() {
-    return securityContextOverride == null ? ofSession() : securityContextOverride;
+    return frame == null ? ofSession() : frame.context;
   }
 
   /// Returns the identities that apply outside of functions.
@@ -292,27 +291,31 @@ public final class Settings {
     return ParsedSettings.identities(user, get(SetRole.AUTHORIZATION), get(SetRole.SETTING));
   }
 
-  /// Returns the contexts of the enclosing calls of {@link #runAs}, without the innermost.
-  public List<SecurityContext> callers() {
-    return callers;
+  /// Returns the innermost running call of {@link #runAs}, if any.
+  public @Nullable RoleFrame frame() {
+    return frame;
+  }
+
+  /// Returns the role of the innermost code that has been running since {@link #frame} was
+  /// `earlier`.
+  public String userSince(@Nullable RoleFrame earlier) {
+    RoleFrame common = RoleFrame.common(earlier, frame);
+    return (common == null ? ofSession() : common.context).user();
   }
 
   /// Runs `work` in the given security context, regardless of the session's role.
   public <R extends @Nullable Object> R runAs(SecurityContext securityContext, Supplier<R> work) {
-    SecurityContext outer = securityContextOverride;
-    List<SecurityContext> outerCallers = callers;
-    if (outer != null && !callers.contains(outer)) {
-      callers = Stream.concat(callers.stream(), Stream.of(outer)).toList();
-    }
-    securityContextOverride =
-        new SecurityContext(
-            securityContext.user(), get(SetRole.AUTHORIZATION), securityContext.reason(), user);
+    RoleFrame outer = frame;
+    frame =
+        new RoleFrame(
+            new SecurityContext(
+                securityContext.user(), get(SetRole.AUTHORIZATION), securityContext.reason(), user),
+            outer);
     parsed = null;
     try {
       return work.get();
     } finally {
-      securityContextOverride = outer;
-      callers = outerCallers;
+      frame = outer;
       parsed = null;
     }
   }
@@ -342,7 +345,7 @@ public final class Settings {
       }
       return;
     }
-    if (securityContextOverride != null && SetRole.isIdentity(name)) {
+    if (frame != null && SetRole.isIdentity(name)) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE,
           "cannot set parameter \"%s\" within security-definer function"

@@ -3,6 +3,7 @@ package io.halcyon.sql.context;
 import io.halcyon.sql.context.SessionContext.DateOrder;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// The settings as a running statement sees them. A function that it calls may change them for the
 /// rest of the statement.
@@ -24,6 +25,11 @@ public interface CurrentSettings {
 
   /// Returns the search path for names that are values, such as the argument of `to_regclass`.
   List<String> searchPath();
+
+  /// Continues the statement, as a fetch from its cursor does.
+  default <R> R resume(Supplier<R> work) {
+    return work.get();
+  }
 
   /// The settings of work that has no session.
   record Fixed(

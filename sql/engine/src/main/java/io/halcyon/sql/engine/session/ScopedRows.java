@@ -47,7 +47,10 @@ record ScopedRows(
   private <T> T inStatementContext(Supplier<T> work) {
     return scope.call(() -> {
       scope.restoreContext(statement.context());
-      return transaction.statementStack().resume(statement, work);
+      return statement
+          .context()
+          .current()
+          .resume(() -> transaction.statementStack().resume(statement, work));
     });
   }
 
