@@ -35,7 +35,7 @@ final class LaterCalls {
       }
       case BoundQuery.Join join when join.kind() == BoundQuery.Join.Kind.INNER -> {
         add(join.left());
-        if (OuterReferences.in(join.right())) {
+        if (join.lateral()) {
           found.addAll(UserCalls.in(join.right()));
         } else {
           add(join.right());

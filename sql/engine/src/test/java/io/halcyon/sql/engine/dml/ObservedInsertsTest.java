@@ -47,6 +47,8 @@ class ObservedInsertsTest {
           select id from s where n(id) < 2 and not exists (select from t where t.id = s.id) | 1 2
           select id from s where n(id) < 2 and before() = 0                | 1 2
           select id from s where id < 3 and others() = before()            | 1 2
+          select unnest(array[n()]) from s where id < 4                    | 0 1 2
+          select generate_series(n(), 0 + n()) from s where id < 4         | 0 1 2
           select id from s where id = 1 and n() = 0 and not exists (table t) | 1
           """)
   void itSeesThem(String source, String rows) {
