@@ -73,6 +73,11 @@ final class WireClient implements Client {
   }
 
   @Override
+  public long rowLimit() {
+    return unsent == null ? rowsLeft : Long.MAX_VALUE;
+  }
+
+  @Override
   public void columns(List<OutputColumn> columns) {
     if (unsent != null) {
       unsent.columns(columns);

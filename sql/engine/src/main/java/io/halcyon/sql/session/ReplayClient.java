@@ -125,6 +125,11 @@ final class ReplayClient implements Client {
   }
 
   @Override
+  public long rowLimit() {
+    return client == null ? Long.MAX_VALUE : client.rowLimit();
+  }
+
+  @Override
   public void columns(List<OutputColumn> columns) {
     checksum().addColumns(columns);
     receiver().columns(columns);

@@ -54,7 +54,12 @@ record StatementRunner(
         client.cancellable(optional && autocommit);
         long count =
             prepared.returnsRows()
-                ? read(rows, prepared, buffer, () -> !optional || client.wantsRows())
+                ? read(
+                    rows,
+                    prepared,
+                    buffer,
+                    client.rowLimit(),
+                    () -> !optional || client.wantsRows())
                 : 0;
         if (last) {
           transaction.commitImplicit();
@@ -75,7 +80,11 @@ record StatementRunner(
 
   /// Reads rows into the buffer for as long as they are wanted, and returns their number.
   private long read(
-      Rows rows, Prepared prepared, RetryableResultBuffer buffer, BooleanSupplier wanted) {
+      Rows rows,
+      Prepared prepared,
+      RetryableResultBuffer buffer,
+      long limit,
+      BooleanSupplier wanted) {
     buffer.overflowTo(() -> {
       if (prepared.mayConflict()) {
         return engine.resultMemory();
@@ -86,7 +95,7 @@ record StatementRunner(
       return null;
     });
     long count = 0;
-    Batch batch = rows.next();
+    Batch batch = rows.next(limit);
     buffer.columns(rows.columns());
     while (batch != null) {
       buffer.add(batch);
@@ -95,7 +104,7 @@ record StatementRunner(
         inputs.preventReplay("it has closed a result early");
         break;
       }
-      batch = rows.next();
+      batch = count < limit ? rows.next(limit - count) : null;
     }
     return count;
   }

@@ -25,8 +25,7 @@ public interface Prepared {
   /// Returns whether it returns rows, perhaps without columns.
   boolean returnsRows();
 
-  /// Returns whether it is a read-only query. Any other statement runs to completion before it
-  /// returns its first row.
+  /// Returns whether it is a read-only query.
   boolean onlyReads();
 
   /// Returns whether it is a query whose only effect is its result, as it was last executed.

@@ -21,6 +21,11 @@ public interface Client {
     return true;
   }
 
+  /// Returns how many rows of an autocommit statement the client takes. A query ends after them.
+  default long rowLimit() {
+    return Long.MAX_VALUE;
+  }
+
   /// Rows of these columns follow.
   void columns(List<OutputColumn> columns);
 

@@ -6,12 +6,15 @@ import io.halcyon.cluster.Costs;
 import io.halcyon.cluster.TestCluster;
 import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.testkit.JdbcSession;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What cursors and functions see beside other sessions, and what the versions of a transaction's
@@ -158,6 +161,24 @@ class CommandsTest {
 
     assertThat(cost.requests()).isLessThan(20);
     assertThat(own.run("SELECT count(*) FROM t WHERE n = 3000")).isEqualTo("200");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SELECT logged(id) FROM t, 3003",
+    "INSERT INTO t SELECT -id FROM t RETURNING id, 6000"
+  })
+  void aRowLimitEndsAQuerysCallsButNoOtherStatement(String sql, String rows) throws Exception {
+    own.ok(
+        "CREATE FUNCTION logged(i int) RETURNS int LANGUAGE sql AS 'INSERT INTO t VALUES (-i) RETURNING i'");
+
+    try (Connection connection = CLUSTER.connect();
+        Statement limited = connection.createStatement()) {
+      limited.setMaxRows(3);
+      limited.executeQuery(sql).close();
+    }
+
+    assertThat(other.run("SELECT count(*) FROM t")).isEqualTo(rows);
   }
 
   @Test
