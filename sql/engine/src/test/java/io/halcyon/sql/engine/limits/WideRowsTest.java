@@ -44,12 +44,19 @@ class WideRowsTest {
       strings = {
         "delete from parent",
         "insert into t (id) select generate_series(1, 120) on conflict (id) do update set n = t.n",
-        "merge into t using parent on p = parent.id when matched then update set n = n",
         "select length(v) from (select * from t order by v, n limit 100) first"
       })
   void whatHasNoRoomIsRefused(String statement) {
     assertThatThrownBy(() -> tight(0).run(statement))
         .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("53200"));
+  }
+
+  @Test
+  void aMergeHoldsOnlyOneBatch() {
+    tight(0)
+        .run("merge into t using parent on p = parent.id when matched then update set n = n + 7");
+
+    assertThat(AMPLE.run("select count(*) from t where n = id % 7 + 7")).containsExactly("120");
   }
 
   @Test
