@@ -206,7 +206,7 @@ class SqlClientDataTest {
   }
 
   @Test
-  void aVolatileDefaultSeesEarlierRowsOrIsRefused() throws IOException {
+  void aVolatileDefaultSeesEarlierRows() throws IOException {
     sql.update(
         """
         CREATE TABLE bills (id int PRIMARY KEY, n int);
@@ -218,10 +218,9 @@ class SqlClientDataTest {
           "COPY bills (id) FROM STDIN", new ByteArrayInputStream(new byte[] {'1', '\n', '2'}));
     }
     assertThat(sql.query("SELECT DISTINCT n FROM bills")).hasSize(2);
-    assertThatThrownBy(() ->
-            sql.update(
-                "MERGE INTO bills USING generate_series(3, 4) g ON id = g WHEN NOT MATCHED THEN INSERT VALUES (g)"))
-        .hasMessageContaining("0A000");
+    sql.update(
+        "MERGE INTO bills USING generate_series(3, 4) g ON id = g WHEN NOT MATCHED THEN INSERT VALUES (g)");
+    assertThat(sql.query("SELECT DISTINCT n FROM bills")).hasSize(4);
   }
 
   @Test
