@@ -30,17 +30,19 @@ final class QueryRows implements Rows {
 
   /// Plans a query.
   ///
+  /// @param columns those of the query, with their origins
   /// @param lazy whether the plan is started only when the first row is fetched
   /// @param writes whether its functions may write
   static QueryRows open(
       BoundQuery query,
+      List<OutputColumn> columns,
       Executor executor,
       EvaluationContext context,
       boolean lazy,
       boolean writes) {
     executor.locks().setResultQuery(query);
     return new QueryRows(
-        query.columns(),
+        columns,
         executor,
         lazy ? executor.openLazily(query, context) : executor.open(query, context),
         writes);

@@ -180,6 +180,7 @@ final class SandboxedExecutor implements StatementExecutor {
             () ->
                 QueryRows.open(
                     query,
+                    query.columns(),
                     executor,
                     executor.context(withServices(sessionContext), Arrays.asList(parameters)),
                     false,

@@ -240,7 +240,13 @@ record StatementDispatcher(
                 scope,
                 transaction,
                 frame,
-                QueryRows.open(query, executor, evaluation, lazy, frame.allowed() == Reach.WRITES));
+                QueryRows.open(
+                    query,
+                    statement.columns(),
+                    executor,
+                    evaluation,
+                    lazy,
+                    frame.allowed() == Reach.WRITES));
         if (transaction.hasSnapshotPerStatement() && !statement.isTableless()) {
           transaction.statementStack().snapshots().addCursor(frame, rows::currentSnapshot);
         }
