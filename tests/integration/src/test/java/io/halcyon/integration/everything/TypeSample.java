@@ -47,10 +47,6 @@ public record TypeSample(
     return sql.startsWith("objects.");
   }
 
-  boolean isDomain() {
-    return rules.domain() != null;
-  }
-
   /// Returns whether a permanent table can have a column of it.
   boolean isStorable() {
     return ValueCodec.writes(rules)

@@ -18,13 +18,13 @@ public enum TypeUse {
   /// Beside a dropped column of the same type.
   COLUMN(TypeSample::isStorable, 100),
   ARRAY(TypeSample::hasArrayType, 100),
-  DOMAIN(type -> type.isStorable() && !type.isDomain(), 100),
+  DOMAIN(TypeSample::isStorable, 100),
   /// Beside a dropped attribute of the same type, and also in an array and an included column.
   ATTRIBUTE(TypeSample::isStorable, 100),
   PRIMARY_KEY(TypeSample::isOrdered, 16),
   INDEX(TypeSample::isOrdered, 100),
   /// In an array, a domain and a composite type, which are keys.
-  NESTED_KEY(type -> type.hasOrderedArrays() && !type.isDomain(), 10),
+  NESTED_KEY(TypeSample::hasOrderedArrays, 10),
   LIST_PARTITION_KEY(TypeSample::isOrdered, 1),
   RANGE_PARTITION_KEY(TypeSample::isOrdered, 16),
   HASH_PARTITION_KEY(TypeSample::isHashable, 32);
